@@ -11,10 +11,11 @@ import { footprint } from '../conformance/harness/footprint.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { median } from '../conformance/harness/process.ts';
 import { startSecuredNode } from '../conformance/harness/secured/secured-node.ts';
-import { makeSecurityDirectory } from '../conformance/harness/secured/security-directory.ts';
+import { makeSecurityDirectory, type SecurityDirectory } from '../conformance/harness/secured/security-directory.ts';
 import { produce } from './compare/loads.ts';
 import { Peer } from './compare/peers.ts';
-import { attacks } from './attacks/attacks.ts';
+import { attacks, type Attack } from './attacks/attacks.ts';
+import type { Measured } from './compare/rounds.ts';
 
 export const title =
   'acknowledgements over TLS while attackers guess passwords, stall connections and send malformed input';
@@ -26,7 +27,11 @@ const rate = 500;
 const steadily = ['linger.ms=0', 'socket.nagle.disable=true', `rate=${rate}`];
 
 /** Creates a user who may write to the topic `own`, and returns the credentials. */
-async function hostileUser(node, directory: string, { requestPercentage }) {
+async function hostileUser(
+  node: Awaited<ReturnType<typeof startSecuredNode>>,
+  directory: SecurityDirectory,
+  { requestPercentage }: Attack,
+) {
   const address = node.at.CLIENTS;
   const user = 'mallory';
   const topic = 'own';
@@ -40,16 +45,16 @@ async function hostileUser(node, directory: string, { requestPercentage }) {
 }
 
 /** Measures one attack on a fresh node. The attack starts together with the workload. */
-async function measure(name: string, directory) {
+async function measure(name: string, directory: SecurityDirectory) {
   const node = await startSecuredNode(directory);
   try {
     const clientKeys = Object.entries(directory.admin).map((each) => each.join('='));
     const peer = new Peer('Milena', { bootstrap: node.at.CLIENTS, pids: [node.pid], clientKeys });
     await produce(peer, 'steady', { count: 20_000, set: ['batch.num.messages=1'] });
     await produce(peer, 'own', { count: 1 });
-    const login = await hostileUser(node, directory, attacks[name]);
+    const login = await hostileUser(node, directory, attacks[name]!);
     // SCHED_IDLE yields the CPU at once, as if the attacker had its own machine; `nice` would hold it for milliseconds.
-    const child = spawn('chrt', ['--idle', '0', ...attacks[name].argv(login)]);
+    const child = spawn('chrt', ['--idle', '0', ...attacks[name]!.argv(login)]);
     const count = text(child.stdout);
     const load = produce(peer, 'steady', { count: seconds * rate, set: steadily });
     const { p50, p99, p999 } = await load.finally(() => child.kill());
@@ -79,9 +84,11 @@ export async function run(print: Note) {
   } finally {
     directory.remove();
   }
-  const p99Of = (name: string) => median(measured.get(name)?.map((each) => each['p99 ms']));
+  const p99Of = (name: string) => median(measured.get(name)!.map((each) => each['p99 ms']));
   for (const [name, all] of measured) {
-    const summary = Object.keys(all[0]).map((figure) => `${figure} ${all.map((each) => each[figure]).join(' / ')}`);
+    const summary = Object.keys(all[0]!).map(
+      (figure) => `${figure} ${all.map((each: Measured) => each[figure]).join(' / ')}`,
+    );
     print(`${name}: ${summary.join(', ')}; median p99 ${p99Of(name)} ms, ${(p99Of(name) / p99Of('none')).toFixed(2)}x`);
   }
 }

@@ -10,7 +10,7 @@ import { expect } from '../conformance/harness/process.ts';
 import { startKafka, startMilena } from './compare/peers.ts';
 import { KAFKA_WARM_UP_SECONDS, printFigures, warmUp } from './compare/rounds.ts';
 import { describeConditions, storeResults, writePage } from './compare/stored-results.ts';
-import { loadWorkload, workloadNames, type Figures } from './compare/workloads.ts';
+import { loadWorkload, workloadNames, type Figures, type Context } from './compare/workloads.ts';
 
 export const title = 'the same workloads on Apache Kafka and Milena, in interleaved rounds';
 
@@ -53,7 +53,7 @@ export async function run(print: Note) {
     const indented = (line: string) => print(`  ${line}`);
     /** Stays empty if the workload has a warm-up of its own. */
     let warmedUp = {};
-    const warmUpPeers = (peers, load) => {
+    const warmUpPeers: Context['warmUp'] = (peers, load) => {
       warmedUp = { kafkaWarmUpSeconds };
       return warmUp(peers, load, kafkaWarmUpSeconds);
     };

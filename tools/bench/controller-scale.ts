@@ -7,9 +7,9 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ProcessRole } from '@milena/model';
 import type { Note } from '../conformance/harness/case-context.ts';
-import { milenaJson, startCluster } from '../conformance/harness/cluster.ts';
+import { milenaJson, startCluster, type Cluster } from '../conformance/harness/cluster.ts';
 import { capture, spread, until } from '../conformance/harness/process.ts';
-import { disturbances, endsProcess, failController, sayWhatIsMissing } from './outside/fail-controller.ts';
+import { disturbances, endsProcess, failController, sayWhatIsMissing, type Quorum } from './outside/fail-controller.ts';
 import { liveBytes } from './outside/live-memory.ts';
 import { startOutside } from './outside/start-outside.ts';
 
@@ -21,15 +21,21 @@ export const title = `three controllers with ${partitions} partitions (RF 3, 10 
 const width = 5_000;
 const brokers = 10;
 
+interface Bench extends Quorum {
+  print: Note;
+  /** The nodes' log lines about snapshots. */
+  heard: Set<string>;
+}
+
 const residentMiB = (pid: number) =>
   Number(capture(/VmRSS:\s+(\d+) kB/, readFileSync(`/proc/${pid}/status`, 'utf8'))) / 1024;
 
-async function isReady(cluster, role: ProcessRole, id: number) {
+async function isReady(cluster: Cluster, role: ProcessRole, id: number) {
   return (await fetch(`http://${cluster.monitor(role, id)}/readyz`).catch(() => undefined))?.ok === true;
 }
 
 /** Milliseconds until a process that was started just now is ready. */
-async function readyAfter(cluster, role: ProcessRole, id: number) {
+async function readyAfter(cluster: Cluster, role: ProcessRole, id: number) {
   const started = performance.now();
   await until(`${role} ${id} to be ready`, 120_000, () => {
     if (!cluster.isAlive(role, id)) throw new Error(`${role} ${id} has ended\n${cluster.recentLog()}`);
@@ -39,16 +45,21 @@ async function readyAfter(cluster, role: ProcessRole, id: number) {
 }
 
 /** Saves the nodes' log lines about snapshots before newer lines evict them. */
-function listen({ cluster, heard }) {
+function listen({ cluster, heard }: Bench) {
   const lines = Buffer.concat(cluster.errors).toString().split('\n');
   for (const line of lines) if (/ metadata snapshot"}$/.test(line)) heard.add(line);
 }
 
 /** Snapshot durations in ms by node, from the log messages that start with `verb`. */
-function snapshotTimes({ heard }, verb: string) {
-  const byNode = new Map();
+function snapshotTimes({ heard }: Bench, verb: string) {
+  const byNode = new Map<string, string[]>();
   for (const line of heard) {
-    const { service, node_id: id, tookMs, msg } = JSON.parse(line);
+    const {
+      service,
+      node_id: id,
+      tookMs,
+      msg,
+    }: { service: string; node_id: number; tookMs: number; msg: string } = JSON.parse(line);
     if (!msg.startsWith(verb)) continue;
     const node = `${service === 'broker' ? 'broker' : 'controller'} ${id}`;
     byNode.set(node, [...(byNode.get(node) ?? []), text(tookMs)]);
@@ -62,12 +73,12 @@ export async function run(print: Note) {
   const cluster = await startCluster({ controllers: 3, brokers: 1 });
   const ids = cluster.ids('controller');
   const listeners = ids.map((id) => cluster.listener('controller', id, 'CONTROLLER'));
-  const { clusterId } = await milenaJson('quorum', 'describe', '--bootstrap-controller', listeners[0]);
+  const { clusterId } = await milenaJson('quorum', 'describe', '--bootstrap-controller', listeners[0]!);
   const outside = await startOutside(clusterId, listeners, { observes: true });
-  const bench = { cluster, outside, ids, print, heard: new Set() };
+  const bench: Bench = { cluster, outside, ids, print, heard: new Set() };
   try {
     const empty = {
-      controller: await liveBytes(cluster.pid('controller', ids[0])),
+      controller: await liveBytes(cluster.pid('controller', ids[0]!)),
       broker: await liveBytes(cluster.pid('broker', 1)),
     };
     // The real broker is assigned no replicas while it is stopped.
@@ -85,7 +96,7 @@ export async function run(print: Note) {
   }
 }
 
-async function load(bench) {
+async function load(bench: Bench) {
   const { outside, print } = bench;
   const started = performance.now();
   await outside.run('load', { partitions, width, replicationFactor: 3 });
@@ -98,7 +109,7 @@ async function load(bench) {
   listen(bench);
 }
 
-async function failOver(bench) {
+async function failOver(bench: Bench) {
   const { cluster, print } = bench;
   const restarts = [];
   for (const how of disturbances) {
@@ -116,15 +127,15 @@ async function failOver(bench) {
   print(`a controller that is started again is ready: ${spread(restarts)}`);
 }
 
-async function startBroker({ cluster, print }) {
+async function startBroker({ cluster, print }: Bench) {
   cluster.restart('broker', 1);
   print(`a broker that has none of the metadata yet is ready after ${text(await readyAfter(cluster, 'broker', 1))}`);
 }
 
-async function weigh(bench, empty) {
+async function weigh(bench: Bench, empty: { controller: number; broker: number }) {
   const { cluster, ids, print } = bench;
   await delay(3_000);
-  for (const [role, id] of [...ids.map((each) => ['controller', each]), ['broker', 1]]) {
+  for (const [role, id] of [...ids.map((each) => ['controller', each] as const), ['broker', 1] as const]) {
     const pid = cluster.pid(role, id);
     const live = await liveBytes(pid);
     const each = ((live - empty[role]) / partitions).toFixed(0);
@@ -138,7 +149,7 @@ async function weigh(bench, empty) {
   }
 }
 
-async function loseBrokers({ outside, print }) {
+async function loseBrokers({ outside, print }: Bench) {
   const stopped = await outside.run('shutDown', { brokerId: 1001 });
   print(
     `controlled shutdown of a broker with ${stopped.leaderships} leaderships: all moved after ${text(stopped.movedMs)}, it may stop after ${text(stopped.mayStopMs)}`,

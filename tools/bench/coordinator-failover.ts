@@ -43,7 +43,7 @@ async function failOver(cluster: Cluster, brokers: Brokers, round: number) {
 }
 
 /** Kills all brokers, deletes the files `removed` and restarts them. Returns the ms until offsets can be fetched. */
-async function startAgain(cluster: Cluster, brokers: Brokers, removed) {
+async function startAgain(cluster: Cluster, brokers: Brokers, removed: string[]) {
   const ids = cluster.ids('broker');
   brokers.close();
   for (const id of ids) await cluster.kill9('broker', id);

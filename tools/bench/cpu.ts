@@ -7,7 +7,7 @@ import { expect } from '../conformance/harness/process.ts';
 import { KAFKA_WARM_UP_SECONDS } from './compare/rounds.ts';
 import { describeConditions, storeResults } from './compare/stored-results.ts';
 import { apacheKafka, builtRevision, workingTree } from './cpu/clusters.ts';
-import { measureSetup, type Results } from './cpu/measure.ts';
+import { measureSetup, type Results, type Options } from './cpu/measure.ts';
 import { confirmedRegressions, ROUNDS_MIN } from './cpu/regression.ts';
 import { reportLines } from './cpu/report.ts';
 import { WORKLOADS } from './cpu/workloads.ts';
@@ -52,7 +52,7 @@ function readOptions() {
 }
 
 /** Measures the named workloads and those that they are relative to, and prints the results. */
-async function measure(names: string[], options) {
+async function measure(names: string[], options: Options) {
   const named = WORKLOADS.filter(({ name }) => names.includes(name));
   const needed = WORKLOADS.filter((each) =>
     named.some(({ name, relativeTo }) => [name, relativeTo].includes(each.name)),
@@ -80,7 +80,7 @@ export async function run(print: Note) {
   });
   if (write) await storeResults('cpu', { ...conditions, kafkaWarmUpSeconds, rounds, workloads: results });
   if (!check) return;
-  const sides = { current: workingTree.name, baseline: baseline[0].name };
+  const sides = { current: workingTree.name, baseline: baseline[0]!.name };
   const regressed = await confirmedRegressions(results, sides, (suspects) => {
     print(`measuring again with new processes: ${suspects.join(', ')}`);
     return measure(suspects, options);

@@ -42,7 +42,7 @@ async function observe(cluster: Cluster, print: Note) {
     fencings = now.fencings;
     print(
       `minute ${minute}: ${fencings} fencings, ${now.epoch - first.epoch} controller elections, ` +
-        `longest heartbeat gap ${now.heartbeatGapMs} ms, CPU idle ${idlePercent.toFixed(1)} %, load ${loadavg()[0].toFixed(1)}`,
+        `longest heartbeat gap ${now.heartbeatGapMs} ms, CPU idle ${idlePercent.toFixed(1)} %, load ${loadavg()[0]!.toFixed(1)}`,
     );
   }
   return fencings;

@@ -11,6 +11,7 @@ import { startCombinedNodes } from '../conformance/harness/combined-nodes.ts';
 import { electPreferredLeaders, failLeader } from '../conformance/harness/fail-leader.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { median } from '../conformance/harness/process.ts';
+import type { Load } from '../conformance/harness/clients/load.ts';
 
 const rounds = Number(process.env.LEADER_FAILOVER_ROUNDS ?? '5');
 const topic = 'failover';
@@ -22,7 +23,11 @@ export const title = `failover of a partition leader with three replicas, median
 
 const summary = (values: number[]) => `${Math.round(median(values))} (${Math.round(Math.max(...values))}) ms`;
 
-async function measure(cluster: Cluster, load, { signal, controller }) {
+async function measure(
+  cluster: Cluster,
+  load: Load,
+  { signal, controller }: { signal: 'SIGKILL' | 'SIGSTOP'; controller: string },
+) {
   const results = [];
   for (let round = 0; round < rounds; round += 1) {
     await electPreferredLeaders(cluster.bootstrap);
@@ -45,7 +50,7 @@ async function measureAcks(acks: string, print: Note) {
     await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
     const set = { acks, 'enable.idempotence': acks === 'all', 'socket.timeout.ms': 1_000, 'request.timeout.ms': 1_000 };
     load = await startLoad({ bootstrap, topic, partitions, rate: 150, set, directory: cluster.data });
-    for (const signal of ['SIGKILL', 'SIGSTOP'])
+    for (const signal of ['SIGKILL', 'SIGSTOP'] as const)
       for (const controller of ['standby', 'active'])
         print(
           `${signal}, acks=${acks}, ${controller} controller: ${await measure(cluster, load, { signal, controller })}`,

@@ -5,8 +5,7 @@
 // MIGRATION_LOAD_ROUNDS (3)
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { startApacheZookeeper } from '../conformance/harness/apache-zookeeper.ts';
@@ -14,7 +13,8 @@ import type { Note } from '../conformance/harness/case-context.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { expect, run as runCommand, spread, until } from '../conformance/harness/process.ts';
 import { reservePort, writeProperties } from '../conformance/harness/properties.ts';
-import { openClusterZnodes } from './migration-load/cluster-znodes.ts';
+import { temporaryDirectory } from '../conformance/harness/temporary-directory.ts';
+import { openClusterZnodes, type ClusterZnodes } from './migration-load/cluster-znodes.ts';
 import { kafkaController } from './migration-load/kafka-controller.ts';
 import { milenaController, startStubListener } from './migration-load/milena-controller.ts';
 
@@ -25,7 +25,19 @@ const withinMs = 600_000;
 
 export const title = `load of ${partitions} partitions from ZooKeeper, ${width} per topic, three replicas, ${rounds} rounds`;
 
-function controllerProperties({ port, directory, zookeeper }) {
+/** How to run a controller that migrates a cluster. */
+export interface MigrationController {
+  name: string;
+  program: string;
+  formatArgs: (config: string, clusterId: string) => string[];
+  startArgs: (config: string) => string[];
+  /** Part of the log line that reports the committed load. */
+  loadedMessage: string;
+  partitionsIn: (line: string) => number;
+  announce: (port: number, cluster: ClusterZnodes) => () => unknown;
+}
+
+function controllerProperties({ port, directory, zookeeper }: { port: number; directory: string; zookeeper: string }) {
   return {
     'process.roles': 'controller',
     'node.id': '3000',
@@ -41,8 +53,8 @@ function controllerProperties({ port, directory, zookeeper }) {
 }
 
 /** Migrates the cluster with a new controller, and kills it as soon as the load is committed. Returns milliseconds. */
-async function timeLoad(controller, cluster) {
-  const directory = mkdtempSync(join(tmpdir(), 'migration-load-'));
+async function timeLoad(controller: MigrationController, cluster: ClusterZnodes) {
+  const directory = temporaryDirectory('migration-load');
   const port = await reservePort();
   const config = join(directory, 'controller.properties');
   writeProperties(config, controllerProperties({ port, directory, zookeeper: cluster.address }));
@@ -81,7 +93,7 @@ export async function run(print: Note) {
   const cluster = await openClusterZnodes(zookeeper.address);
   try {
     await cluster.create({ topics: partitions / width, width, brokerPort: listener.port });
-    const results: { controller: { name: string }; times: number[] }[] = [kafkaController(), milenaController].map(
+    const results: { controller: MigrationController; times: number[] }[] = [kafkaController(), milenaController].map(
       (controller) => ({ controller, times: [] }),
     );
     for (let round = 0; round < rounds; round += 1) {

@@ -21,28 +21,45 @@ const WARM_UP_ROUNDS = 2;
 /** A measurement of the lag writes for this long, but at most five times the bytes of a round. */
 const LAG_SECONDS = 10;
 /** Keyed JSON records of about 230 bytes, in batches of 16 KiB before compression. */
-const WORKLOAD = { compression: 'lz4', partitions: 12, recordsPerBatch: 72, eventsPerRecord: 1, batchesPerRequest: 12 };
+const WORKLOAD = {
+  compression: 'lz4',
+  partitions: 12,
+  recordsPerBatch: 72,
+  eventsPerRecord: 1,
+  batchesPerRequest: 12,
+} as const;
+
+/** A way to copy a topic. `pids` are the source broker, the target broker and MirrorMaker, if it takes part. */
+interface Copier {
+  name: string;
+  topic: Awaited<ReturnType<typeof createCopiedTopic>>;
+  pids: number[];
+  pause: () => unknown;
+  resume: () => unknown;
+}
+
+type Round = Awaited<ReturnType<typeof catchUp>>;
 
 const megabytes = (bytes: number) => (bytes / 1e6).toFixed(0);
 
 /** Returns a function that gives the CPU seconds per GB that each process has used since. */
-function startCpu(pids) {
+function startCpu(pids: number[]) {
   const before = pids.map(processSeconds);
-  return (bytes) => pids.map((pid, index) => (processSeconds(pid) - before[index]) / (bytes / 1e9));
+  return (bytes: number) => pids.map((pid, index) => (processSeconds(pid) - before[index]!) / (bytes / 1e9));
 }
 
 /** Copies a backlog as fast as the side can. */
-async function catchUp({ topic, pause, resume, pids }) {
+async function catchUp({ topic, pause, resume, pids }: Copier) {
   await pause();
   const bytes = await topic.write(ROUND_BYTES);
   touchPageCache(bytes);
   const cpuPerGb = startCpu(pids);
   const [rate] = await Promise.all([topic.untilCopied(), resume()]);
   const [source, broker, mirrorMaker = 0] = cpuPerGb(bytes);
-  return { rate, source, broker, cpu: broker + mirrorMaker };
+  return { rate, source: source!, broker: broker!, cpu: broker! + mirrorMaker };
 }
 
-async function printLag({ name, topic, pids }, rate: number, print: Note) {
+async function printLag({ name, topic, pids }: Copier, rate: number, print: Note) {
   const bytes = Math.min(rate * LAG_SECONDS, 5 * ROUND_BYTES);
   touchPageCache(2 * bytes);
   const cpuPerGb = startCpu(pids);
@@ -51,21 +68,23 @@ async function printLag({ name, topic, pids }, rate: number, print: Note) {
   const achieved = (1000 * bytes) / (performance.now() - startMs);
   const [, broker, mirrorMaker = 0] = cpuPerGb(bytes);
   const load = `half its rate (${megabytes(rate)} MB/s offered, ${megabytes(achieved)} copied)`;
-  print(`${name} at ${load}: CPU ${(broker + mirrorMaker).toFixed(2)} s/GB, lag ${spread(lagsMs)}`);
+  print(`${name} at ${load}: CPU ${(broker! + mirrorMaker).toFixed(2)} s/GB, lag ${spread(lagsMs)}`);
 }
 
-async function measure(sides, print: Note) {
-  const results = sides.map(() => [] as Awaited<ReturnType<typeof catchUp>>[]);
+async function measure(sides: Copier[], print: Note) {
+  const results = sides.map((): Round[] => []);
   for (const { topic } of sides) await topic.untilCopied();
   for (let round = -WARM_UP_ROUNDS; round < ROUNDS; round += 1) {
     for (const [index, side] of sides.entries()) {
       const result = await catchUp(side);
-      if (round >= 0) results[index].push(result);
+      if (round >= 0) results[index]!.push(result);
     }
   }
-  const medianOf = (index: number, figure: string) => median(results[index].map((result) => result[figure]));
+  const medianOf = (index: number, figure: keyof Round) => median(results[index]!.map((result) => result[figure]));
   for (const [index, { name }] of sides.entries()) {
-    const [cpu, broker, source] = ['cpu', 'broker', 'source'].map((figure) => medianOf(index, figure).toFixed(2));
+    const [cpu, broker, source] = (['cpu', 'broker', 'source'] as const).map((figure) =>
+      medianOf(index, figure).toFixed(2),
+    );
     const rate = megabytes(medianOf(index, 'rate'));
     print(
       `${name}: ${rate} MB/s; CPU ${cpu} s/GB, of which ${broker} in the target broker; ${source} more in the source`,
@@ -81,9 +100,9 @@ export async function run(print: Note) {
   const missing = await unmet(['kafkaTools', 'mirrorMaker']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const cleanUps: (() => unknown)[] = [];
-  const clientOf = ({ bootstrap }) => {
+  const clientOf = ({ bootstrap }: { bootstrap: string }) => {
     const [host, port] = bootstrap.split(':');
-    const client = createClient({ host, port: Number(port) });
+    const client = createClient({ host: host!, port: Number(port) });
     cleanUps.push(client.closeConnections);
     return client;
   };
@@ -105,7 +124,7 @@ export async function run(print: Note) {
       ...WORKLOAD,
     });
     cleanUps.push(mirrorMaker.stop);
-    const pids = [kafka.pids[0], cluster.pid('broker', cluster.ids('broker')[0])];
+    const pids = [kafka.pids[0]!, cluster.pid('broker', cluster.ids('broker')[0]!)];
     const sides = [
       { name: 'mirror topic', topic: linked, pids, pause: () => mirror('pause'), resume: () => mirror('resume') },
       { name: 'MirrorMaker 2', topic: copied, pids: [...pids, mirrorMaker.pid], ...mirrorMaker },

@@ -9,13 +9,14 @@ import { withPackage } from '../conformance/harness/package/install.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { run as runCommand } from '../conformance/harness/process.ts';
 import { runRounds, printFigures } from './compare/rounds.ts';
+import type { Figures } from './compare/workloads.ts';
 
 export const title = 'from nothing to the first record that kafkajs has written and read';
 
-const firstRecord = async (cwd: string, how: string) =>
+const firstRecord = async (cwd: string, how: string): Promise<{ readyMs: number; ms: number; mb: number }> =>
   JSON.parse((await runCommand(process.execPath, ['first-record.mjs', how], { cwd })).stdout);
 
-function milena(cwd: string, how) {
+function milena(cwd: string, how: string) {
   if (how.startsWith('first')) rmSync(join(cwd, 'node_modules', '.cache'), { recursive: true, force: true });
   return firstRecord(cwd, how);
 }
@@ -28,7 +29,7 @@ async function apacheKafka(cwd: string) {
   const readyMs = performance.now() - began;
   try {
     const { ms } = await firstRecord(cwd, kafka.address);
-    return { readyMs, ms: readyMs + ms, mb: (shareOfMemory(kafka.nodes[0].pid) * 2 ** 20) / 1e6 };
+    return { readyMs, ms: readyMs + ms, mb: (shareOfMemory(kafka.nodes[0]!.pid) * 2 ** 20) / 1e6 };
   } finally {
     await kafka.stop();
   }
@@ -36,7 +37,7 @@ async function apacheKafka(cwd: string) {
 
 export const run = (print: Note) =>
   withPackage(async ({ project }) => {
-    const figures = {};
+    const figures: Figures = {};
     const ways = ['first after installing', 'alone', 'shared'].map((name) => ({ name }));
     await runRounds(ways, ({ name }) => milena(project, name), 9, figures);
     const jars = await unmet(['kafkaTools']);

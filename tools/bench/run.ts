@@ -3,6 +3,7 @@ import { readdirSync } from 'node:fs';
 import { cpus, loadavg, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { buildIfChanged } from '../build/if-changed.ts';
+import type { Note } from '../conformance/harness/case-context.ts';
 import { run as runCommand } from '../conformance/harness/process.ts';
 import { root } from '../conformance/harness/cluster.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
@@ -29,10 +30,12 @@ if (only === 'cpu') {
 }
 const { stdout: commit } = await runCommand('git', ['rev-parse', '--short', 'HEAD'], { cwd: root });
 console.log(
-  `commit ${commit.trim()}, Node ${process.version}, ${cpus().length} x ${cpus()[0].model}, ${Math.round(totalmem() / 2 ** 30)} GiB`,
+  `commit ${commit.trim()}, Node ${process.version}, ${cpus().length} x ${cpus()[0]!.model}, ${Math.round(totalmem() / 2 ** 30)} GiB`,
 );
 for (const name of names) {
-  const bench = await import(join(import.meta.dirname, `${name}.ts`));
-  console.log(`${name}: ${bench.title} (load ${loadavg()[0].toFixed(1)})`);
+  const bench: { title: string; run: (print: Note) => Promise<unknown> } = await import(
+    join(import.meta.dirname, `${name}.ts`)
+  );
+  console.log(`${name}: ${bench.title} (load ${loadavg()[0]!.toFixed(1)})`);
   await bench.run((line) => console.log(`  ${line}`));
 }

@@ -8,7 +8,8 @@ import { startKarapace } from '../conformance/harness/karapace.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { median, run as runCommand } from '../conformance/harness/process.ts';
 import { registryUrls } from '../conformance/harness/schema-registry.ts';
-import { printFigures, runRounds } from './compare/rounds.ts';
+import { printFigures, runRounds, type Measured } from './compare/rounds.ts';
+import type { Figures } from './compare/workloads.ts';
 import { processSeconds } from './cpu/thread-times.ts';
 import { sendRequests } from './schema-registry/http-load.ts';
 
@@ -54,25 +55,30 @@ function fillTopic(bootstrap: string) {
   return runCommand('kcat', [...args, '-X', 'enable.idempotence=true'], { input: lines.join(''), timeoutMs: 300_000 });
 }
 
-async function startMilena(cluster: Cluster) {
-  const [id] = cluster.ids('registry');
-  const { pid } = cluster.restart('registry', id);
-  await cluster.isReady('registry', id, 120_000);
-  return { url: registryUrls(cluster)[0], pid, stop: () => cluster.kill9('registry', id) };
+interface Registry {
+  name: string;
+  start: () => Promise<{ url: string; pid: number; stop: () => Promise<unknown> }>;
 }
 
-async function measure({ start }) {
+async function startMilena(cluster: Cluster) {
+  const id = cluster.ids('registry')[0]!;
+  const { pid } = cluster.restart('registry', id);
+  await cluster.isReady('registry', id, 120_000);
+  return { url: registryUrls(cluster)[0]!, pid: pid!, stop: () => cluster.kill9('registry', id) };
+}
+
+async function measure({ start }: Registry) {
   const began = performance.now();
   const { url, pid, stop } = await start();
   try {
-    const measured = {
+    const measured: Measured = {
       'start, s': (performance.now() - began) / 1000,
       'start, CPU s': processSeconds(pid),
       'RSS after the start, MiB': footprint(pid).rssMib,
     };
     for (const [name, requests] of Object.entries(LOOKUPS)) {
       let sent = 0;
-      const next = () => requests[sent++ % requests.length];
+      const next = () => requests[sent++ % requests.length]!;
       await sendRequests({ ...LOAD, url, next, seconds: 1 });
       const before = { cpuSeconds: processSeconds(pid), ms: performance.now() };
       const responses = await sendRequests({ ...LOAD, url, next });
@@ -90,18 +96,18 @@ export async function run(print: Note) {
   const cluster = await startCluster({ controllers: 1, brokers: 3, registries: 1, set });
   try {
     await fillTopic(cluster.bootstrap);
-    await cluster.kill9('registry', cluster.ids('registry')[0]);
-    const peers = [{ name: 'Milena', start: () => startMilena(cluster) }];
+    await cluster.kill9('registry', cluster.ids('registry')[0]!);
+    const peers: Registry[] = [{ name: 'Milena', start: () => startMilena(cluster) }];
     const missing = await unmet(['karapace']);
     if (missing !== undefined) print(`without ${missing}`);
     else
       peers.push({ name: 'Karapace', start: () => startKarapace({ bootstrap: cluster.bootstrap, topic: '_schemas' }) });
-    const figures = {};
+    const figures: Figures = {};
     await runRounds(peers, measure, ROUNDS, figures);
     printFigures(figures, print);
     if (missing !== undefined) return;
     for (const [name, { Milena, Karapace }] of Object.entries(figures))
-      print(`Milena / Karapace, ${name}: ${(median(Milena) / median(Karapace)).toPrecision(3)}`);
+      print(`Milena / Karapace, ${name}: ${(median(Milena!) / median(Karapace!)).toPrecision(3)}`);
   } finally {
     await cluster.stop();
   }

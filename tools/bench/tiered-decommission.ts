@@ -7,7 +7,7 @@ import { randomBytes } from 'node:crypto';
 import { globSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
-import { Readable } from 'node:stream';
+import { Readable, type Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { gatewayCaller } from '../conformance/harness/admin-api-page/run-section.ts';
 import type { Note } from '../conformance/harness/case-context.ts';
@@ -31,7 +31,7 @@ export const title = `decommission of a broker with ${megabytes} MB in ${partiti
 
 function fill(cluster: Cluster) {
   const megabyte = Array.from({ length: 1_000 }, (_, key) => `${key}:${randomBytes(495).toString('hex')}\n`).join('');
-  const write = (stdin) => Readable.from(Array(megabytes).fill(megabyte)).pipe(stdin);
+  const write = (stdin: Writable) => Readable.from(Array<string>(megabytes).fill(megabyte)).pipe(stdin);
   return produceLines(cluster.bootstrap, topic, write, { isKeyed: true, timeoutMs: boundMs });
 }
 
@@ -41,10 +41,10 @@ function bytesOn(cluster: Cluster, id: number) {
 }
 
 /** Waits until a new replica would copy no more than the active segments. */
-function untilUploaded(call) {
+function untilUploaded(call: ReturnType<typeof gatewayCaller>) {
   const request = { name: `topics/${topic}`, replicationFactor: 3, validateOnly: true };
   const plannedBytes = async () =>
-    Number((await call('TopicService/SetReplicationFactor', request)).plan.sizeBytes ?? 0);
+    Number((await call('TopicService/SetReplicationFactor', request)).plan!.sizeBytes ?? 0);
   return until('the uploads', boundMs, async () => (await plannedBytes()) <= partitions * segmentBytes);
 }
 
@@ -55,7 +55,11 @@ async function measure(isTiered: boolean) {
     const set = ['follower.fetch.last.tiered.offset.enable=true'];
     cluster = await startCluster(store.clusterOptions({ controllers: 1, brokers: 2, gateways: 1, set }));
     const call = gatewayCaller(cluster);
-    const configs = { 'remote.storage.enable': isTiered, 'segment.bytes': segmentBytes, 'local.retention.bytes': -2 };
+    const configs = {
+      'remote.storage.enable': `${isTiered}`,
+      'segment.bytes': segmentBytes,
+      'local.retention.bytes': -2,
+    };
     await createTieredTopic(cluster, topic, { partitions, configs });
     await fill(cluster);
     await addBroker(cluster, { id: 3, model: 1 });
@@ -63,7 +67,7 @@ async function measure(isTiered: boolean) {
     if (isTiered) await untilUploaded(call);
     const startMs = performance.now();
     await call('BrokerService/DecommissionBroker', { nodeIds: [1], throttleBytesPerSecond });
-    while ((await call('BrokerService/GetBroker', { name: 'brokers/1' })).broker.mode !== 'MODE_DECOMMISSIONED') {
+    while ((await call('BrokerService/GetBroker', { name: 'brokers/1' })).broker!.mode !== 'MODE_DECOMMISSIONED') {
       expect(performance.now() - startMs < boundMs, 'the decommission has not ended');
       await delay(POLL_MS);
     }

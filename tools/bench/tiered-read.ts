@@ -1,7 +1,7 @@
 // One consumer of remote records against a plain download of the same objects from the same SeaweedFS, in turns.
 // TIERED_READ_MB sets the size of the topic, which must be several times `remote.log.cache.bytes`.
 import { performance } from 'node:perf_hooks';
-import type { Readable } from 'node:stream';
+import { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { GetObjectCommand } from '@aws-sdk/client-s3';
 import type { Note } from '../conformance/harness/case-context.ts';
@@ -11,7 +11,7 @@ import { expect, median, run as runCommand } from '../conformance/harness/proces
 import { BUCKET, s3Client } from '../conformance/harness/tiered-storage/seaweedfs.ts';
 import { startS3Store } from '../conformance/harness/tiered-storage/test-store.ts';
 import { createTieredTopic, MIB, untilTiered } from '../conformance/harness/tiered-storage/tiered-topic.ts';
-import { roomyQueue } from './compare/loads.ts';
+import { roomyQueue, type ClientFigures } from './compare/loads.ts';
 import { openConnection } from './cpu/connection.ts';
 import { createConsumer } from './cpu/consumer.ts';
 import { protocol } from './cpu/product-code.ts';
@@ -34,34 +34,37 @@ async function fill(cluster: Cluster) {
 }
 
 /** Downloads one object after the other, each with one request, and discards the bytes. */
-async function download(endpoint, keys) {
+async function download(endpoint: string, keys: string[]) {
   const client = s3Client(endpoint);
   for (const key of keys) {
     const { Body } = await client.send(new GetObjectCommand({ Bucket: BUCKET, Key: key }));
-    await finished((Body as Readable).resume());
+    expect(Body instanceof Readable, `the object ${key} has no body`);
+    await finished(Body.resume());
   }
   client.destroy();
 }
 
 /** Returns the seconds that the client measured, which exclude its start. */
-async function consumeByLibrdkafka({ bootstrap }) {
+async function consumeByLibrdkafka({ bootstrap }: Cluster) {
   const args = ['consume', bootstrap, topic, '1', `${RECORDS}`, ...roomyQueue];
-  const { records, us } = JSON.parse((await runCommand(recordClient(), args, { timeoutMs: 120_000 })).stdout);
+  const { records, us }: ClientFigures = JSON.parse(
+    (await runCommand(recordClient(), args, { timeoutMs: 120_000 })).stdout,
+  );
   expect(records === RECORDS, `librdkafka read ${records} of ${RECORDS} records`);
   return us / 1e6;
 }
 
 /** Fetches with the limits of the Java consumer, and checks only the offsets of the batches, as the download checks nothing. */
-async function consumeBatches({ bootstrap }) {
+async function consumeBatches({ bootstrap }: Cluster) {
   const [host, port] = bootstrap.split(':');
-  const connection = await openConnection({ host, port: Number(port) });
+  const connection = await openConnection({ host: host!, port: Number(port) });
   const { topics } = await connection.call(protocol.metadata, { topics: [{ name: topic }] });
-  await createConsumer({ connection, topicId: topics[0].topicId, partitions: [0] })({ from: 0, to: RECORDS });
+  await createConsumer({ connection, topicId: topics[0]!.topicId, partitions: [0] })({ from: 0, to: RECORDS });
   connection.close();
 }
 
 /** Without latency, the broker and the download bypass the proxy, which would slow the download. */
-async function measure(store, latencyMs: number, print: Note) {
+async function measure(store: Awaited<ReturnType<typeof startS3Store>>, latencyMs: number, print: Note) {
   const { proxy, server } = store;
   const { endpoint } = latencyMs > 0 ? proxy : server;
   const prefix = `latency-${latencyMs}`;
@@ -85,14 +88,14 @@ async function measure(store, latencyMs: number, print: Note) {
         const gets = proxy.requests.get;
         const seconds = (await read()) || (performance.now() - startMs) / 1e3;
         if (round > 0)
-          results[index].push({ rate: (1e3 * gigabytes) / seconds, gets: (proxy.requests.get - gets) / gigabytes });
+          results[index]!.push({ rate: (1e3 * gigabytes) / seconds, gets: (proxy.requests.get - gets) / gigabytes });
       }
     }
     const rates = results.map((rounds) => median(rounds.map(({ rate }) => rate)));
     for (const [index, [name]] of readers.entries()) {
-      const gets = latencyMs > 0 ? `, ${Math.round(median(results[index].map((each) => each.gets)))} GETs per GB` : '';
-      const share = Math.round((100 * rates[index]) / rates[0]);
-      print(`${latencyMs} ms latency, ${name}: ${Math.round(rates[index])} MB/s (${share} %)${gets}`);
+      const gets = latencyMs > 0 ? `, ${Math.round(median(results[index]!.map((each) => each.gets)))} GETs per GB` : '';
+      const share = Math.round((100 * rates[index]!) / rates[0]!);
+      print(`${latencyMs} ms latency, ${name}: ${Math.round(rates[index]!)} MB/s (${share} %)${gets}`);
     }
   } finally {
     proxy.heal();

@@ -8,6 +8,7 @@ import { recordClient, unmet } from '../conformance/harness/prerequisites.ts';
 import { expect, median, run as runCommand, until } from '../conformance/harness/process.ts';
 import { startS3Store } from '../conformance/harness/tiered-storage/test-store.ts';
 import { createTieredTopic, MIB } from '../conformance/harness/tiered-storage/tiered-topic.ts';
+import type { ClientFigures } from './compare/loads.ts';
 import { processSeconds } from './cpu/thread-times.ts';
 
 export const title = "a producer's latency with and without uploads, and the requests per uploaded GB";
@@ -37,10 +38,10 @@ async function total(cluster: Cluster, name: string, labels = {}) {
   return pages.reduce((sum, { text }) => sum + (valueOf(text, name, labels) ?? 0), 0);
 }
 
-async function produce(cluster: Cluster, topic: string, { count, settings }) {
+async function produce(cluster: Cluster, topic: string, { count, settings }: { count: number; settings: string[] }) {
   const all = ['acks=all', 'enable.idempotence=true', 'socket.nagle.disable=true', 'linger.ms=5', ...settings];
   const args = ['produce', cluster.bootstrap, topic, `${RECORD_BYTES}`, `${count}`, ...all];
-  const figures = JSON.parse((await runCommand(recordClient(), args, { timeoutMs: 120_000 })).stdout);
+  const figures: ClientFigures = JSON.parse((await runCommand(recordClient(), args, { timeoutMs: 120_000 })).stdout);
   expect(figures.records === count, `${figures.records} of ${count} records were acknowledged`);
   return figures;
 }
@@ -80,9 +81,10 @@ async function measure(cluster: Cluster, print: Note) {
   await round(cluster, 'tiered');
   for (let index = 0; index < ROUNDS; index += 1)
     for (const [topic, rounds] of Object.entries(results)) rounds.push(await round(cluster, topic));
-  const medianOf = (topic: string, figure: string) => median(results[topic].map((result) => result[figure]));
+  const medianOf = (topic: string, figure: keyof Awaited<ReturnType<typeof round>>) =>
+    median(results[topic]!.map((result) => result[figure]));
   for (const [topic, rounds] of Object.entries(results)) {
-    const [p50, p99, cpu] = ['p50', 'p99', 'cpu'].map((figure) => medianOf(topic, figure).toFixed(1));
+    const [p50, p99, cpu] = (['p50', 'p99', 'cpu'] as const).map((figure) => medianOf(topic, figure).toFixed(1));
     print(
       `${topic}: p50 ${p50} ms, p99 ${p99} ms (${rounds.map((each) => each.p99.toFixed(1)).join(', ')}), brokers' CPU ${cpu} s/GB`,
     );

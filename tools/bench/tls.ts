@@ -2,15 +2,16 @@
 import type { Note } from '../conformance/harness/case-context.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { reservePort, withListener } from '../conformance/harness/properties.ts';
-import { makeSecurityDirectory } from '../conformance/harness/secured/security-directory.ts';
+import { makeSecurityDirectory, type SecurityDirectory } from '../conformance/harness/secured/security-directory.ts';
 import { singleByJava } from './compare/java-loads.ts';
 import { single } from './compare/loads.ts';
-import { Peer, settings, startKafka, startMilena } from './compare/peers.ts';
+import { Peer, settings, startKafka, startMilena, type StartPeer } from './compare/peers.ts';
 import { runRounds, printFigures } from './compare/rounds.ts';
+import type { Figures } from './compare/workloads.ts';
 
 export const title = 'produce and consume with and without TLS, Apache Kafka beside Milena';
 
-async function bothWays(start, directory) {
+async function bothWays(start: StartPeer, directory: SecurityDirectory) {
   const address = `127.0.0.1:${await reservePort()}`;
   const listener = { name: 'SSL', protocol: 'SSL', address };
   const plain = await start(1, (keys) => ({ ...settings(1), ...directory.stores, ...withListener(keys, listener) }));
@@ -32,7 +33,7 @@ export async function run(print: Note) {
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const directory = await makeSecurityDirectory();
   const peers = [];
-  const figures = {};
+  const figures: Figures = {};
   try {
     for (const start of [startKafka, startMilena]) peers.push(...(await bothWays(start, directory)));
     await runRounds(peers, single, 2, {});

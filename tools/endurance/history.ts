@@ -1,31 +1,82 @@
 // Everything that the clients and the runner have seen, in the order of arrival. The checks and the report read only this.
 
+interface Partition {
+  topic: string;
+  partition: number;
+}
+
+interface Position extends Partition {
+  offset: number;
+}
+
+/** A record is named by `producer` and `sequence`, and was first sent at `sentAt`. */
+interface RecordAt extends Position {
+  producer: string;
+  sequence: number;
+  sentAt: number;
+}
+
+/** The further fields of each type of entry. */
+interface FieldsByType {
+  /** A record was acknowledged. */
+  ack: RecordAt & { bytes: number; key?: string; isTombstone?: boolean };
+  /** A consumer received a record. */
+  read: RecordAt & { group: string };
+  /** Old records were read again, and were the same. */
+  reread: Position;
+  /** An offset commit succeeded. */
+  commit: Position & { group: string };
+  /** The observer fetched a committed offset. */
+  'offset-fetch': Position & { group: string; brokerId: number; sentAt: number };
+  /** A share group's acknowledgement succeeded. */
+  accept: Position & { group: string };
+  /** The holder of the lock wrote. */
+  'lock-write': { version: number };
+  /** A call to the gateway succeeded. */
+  call: { sentAt: number };
+  /** A round of schema registrations succeeded. */
+  schema: { sentAt: number };
+  /** A mirror partition has caught up. */
+  mirror: Partition & { sentAt: number };
+  /** The log start offset after the final audit. */
+  'log-start': Position;
+  /** A producer has finished. */
+  flushed: unknown;
+  /** The audit has finished. */
+  audited: unknown;
+  /** A client reported a problem. */
+  error: { message: string };
+  /** A node reported a problem. */
+  warning: { message: string };
+  /** A leader, an ISR or an assignment has changed. */
+  change: { message: string };
+  /** A partition is new or has other replicas. */
+  assignment: { name: string; replicas: { id: number; machine: string }[] };
+  /** A killed broker was replaced after `ms`. */
+  failover: { brokerId: number; hasAcks1: boolean; fencedMs: number; ms: number };
+  /** Brokers outlived their supervisor by `ms`. */
+  orphans: { ms: number; wasKilled: boolean };
+  /** The resources that a node uses. */
+  sample: { role: string; processCount: number; memoryBytes: number; descriptors: number; diskBytes: number };
+  /** Something happened that must never happen. */
+  violation: { message: string };
+}
+
+export type EntryType = keyof FieldsByType;
+
 /**
- * An entry has a `type`, the `client` or node that it comes from, and the time `at` in epoch milliseconds. A
- * position is `topic`, `partition` and `offset`. A record is named by `producer` and `sequence`, and was first
- * sent at `sentAt`. | type | meaning | further fields | | ---------------- |
- * ----------------------------------------------- | --------------------------------------- | | ack | a record was
- * acknowledged | position, record, bytes, key, isTombstone | | read | a consumer received a record | group,
- * position, record | | reread | old records were read again, and were the same | position | | commit | an offset
- * commit succeeded | group, position | | offset-fetch | the observer fetched a committed offset | group, position,
- * brokerId, sentAt | | accept | a share group's acknowledgement succeeded | group, position | | lock-write | the
- * holder of the lock wrote | version, sentAt | | call | a call to the gateway succeeded | sentAt | | schema | a
- * round of schema registrations succeeded | sentAt | | mirror | a mirror partition has caught up | topic,
- * partition, sentAt | | log-start | the log start offset after the final audit | position | | flushed, audited | a
- * client has finished | | | error, warning | a client or a node reported a problem | message | | change | a
- * leader, an ISR or an assignment has changed | message | | assignment | a partition is new or has other replicas
- * | name, replicas with id and machine | | failover | a killed broker was replaced after `ms` | brokerId,
- * hasAcks1, fencedMs, ms | | orphans | brokers outlived their supervisor by `ms` | ms, wasKilled | | sample | the
- * resources that a node uses | role, processCount, memoryBytes, descriptors, diskBytes | | violation | something
- * happened that must never happen | message |
+ * An entry has a `type`, the `client` or node that it comes from, and the time `at` in epoch milliseconds. `sentAt` is
+ * when the work began.
  */
-export type Entry = any;
+export type Entry<Type extends EntryType = EntryType> = {
+  [Each in Type]: { type: Each; client: string; at: number; sentAt?: number } & FieldsByType[Each];
+}[Type];
 
 /** The types of entry that must not occur in a quiet period. */
-export const DISTURBANCES = ['error', 'warning', 'change'];
+export const DISTURBANCES = ['error', 'warning', 'change'] as const;
 
 /** `topic-partition` of an entry. */
-export const partitionOf = ({ topic, partition }) => `${topic}-${partition}`;
+export const partitionOf = ({ topic, partition }: Partition) => `${topic}-${partition}`;
 
 /**
  * The name of the flow in which an entry is progress, or undefined. Each partition is a flow of its own, so that a client
@@ -45,10 +96,11 @@ export function flowOf(entry: Entry) {
 }
 
 /** A group makes progress without a member that is stuck, so each member has a flow too. */
-const memberFlowOf = ({ type, client }) => (type === 'commit' || type === 'accept' ? `${client} consumes` : undefined);
+const memberFlowOf = ({ type, client }: Entry) =>
+  type === 'commit' || type === 'accept' ? `${client} consumes` : undefined;
 
 export class History {
-  #byType: Map<string, Entry[]> = new Map();
+  #byType: Map<EntryType, Entry[]> = new Map();
   #caughtUpTo: Map<string, number> = new Map();
   #onEntry;
 
@@ -65,11 +117,12 @@ export class History {
   }
 
   /** Adds an entry that consists of a message. */
-  report(type: string, client: string, message: string) {
+  report(type: 'error' | 'warning' | 'change' | 'violation', client: string, message: string) {
     this.add({ type, client, at: Date.now(), message });
   }
 
-  of(type: string): Entry[] {
+  of<Type extends EntryType>(type: Type): Entry<Type>[];
+  of(type: EntryType): Entry[] {
     const entries = this.#byType.get(type) ?? [];
     this.#byType.set(type, entries);
     return entries;

@@ -10,21 +10,24 @@ import { checkQuietPeriods } from './checks/check-quiet-periods.ts';
 import { checkDelivery, checkRecords } from './checks/check-records.ts';
 import { checkReplicas } from './checks/check-replicas.ts';
 import { checkTiering } from './checks/check-tiering.ts';
+import type { Finding } from './checks/finding.ts';
 import { longestPauses } from './checks/longest-pauses.ts';
 import { startClients, startObservers } from './clients/start-clients.ts';
 import { apacheKafkaSystem } from './cluster/apache-kafka.ts';
-import { startCluster } from './cluster/cluster.ts';
+import { startCluster, type Cluster } from './cluster/cluster.ts';
 import { milenaSystem } from './cluster/milena.ts';
 import { startMirrorLinks } from './cluster/mirror-links.ts';
+import type { Logs } from './cluster/node.ts';
 import { startTraceCollector } from './cluster/trace-collector.ts';
 import { History } from './history.ts';
 import { deniedConnections } from '../conformance/harness/hosts/network.ts';
 import { clock } from './report/chart.ts';
 import { reportPage } from './report/report-page.ts';
-import { runStep, waitForClients, type Period } from './run-step.ts';
+import { runStep, waitForClients, type Period, type Run } from './run-step.ts';
+import type { IsolatedOptions } from './run.ts';
 import { RECOVERY_TIMEOUT_MS, sleepSeconds, waitFor } from './wait-for.ts';
 
-const options = JSON.parse(process.argv[2]);
+const options: IsolatedOptions = JSON.parse(process.argv[2]!);
 const { release, steps, stopAfterMinutes = Infinity, directory, out } = options;
 const system = options.system === 'kafka' ? apacheKafkaSystem : milenaSystem(release);
 const historyFile = openSync(join(out, 'history.ndjson'), 'w');
@@ -33,15 +36,20 @@ const timeline: Period[] = [];
 const print = (line: string) =>
   console.log(`${clock(Date.now() - (timeline[0]?.from ?? Date.now())).padStart(5)}  ${line}`);
 /** Each line of a log starts with the runner's time, because the clocks of the nodes jump. */
-const logs = {
+const logs: Logs = {
   open(name: string) {
     const file = openSync(join(out, `${name}.log`), 'w');
     return (line) => writeSync(file, `${new Date().toISOString()} ${line}\n`);
   },
 };
 
+interface StartedRun extends Run {
+  clients: ReturnType<typeof startClients>;
+  links: Awaited<ReturnType<typeof startMirrorLinks>> | undefined;
+}
+
 /** Lets the clients finish, reads all topics and schemas again, and compares the replicas. */
-async function audit({ cluster, clients, links }) {
+async function audit({ cluster, clients, links }: StartedRun) {
   print('audit');
   clients.send('stop-writing');
   await waitFor(() =>
@@ -69,8 +77,8 @@ async function audit({ cluster, clients, links }) {
 }
 
 /** The firewall has denied nothing, and every node that can has exported spans. */
-async function checkDeployment({ nodes }, exporters) {
-  const nameOf = (address) => nodes.find(({ host }) => host.address === address)?.name ?? address;
+async function checkDeployment({ nodes }: Cluster, exporters: ReadonlySet<string | undefined>) {
+  const nameOf = (address: string | undefined) => nodes.find(({ host }) => host.address === address)?.name ?? address;
   const problems = [];
   for (const { name, host } of nodes) {
     for (const { from, port } of await deniedConnections(host))
@@ -84,7 +92,7 @@ async function checkDeployment({ nodes }, exporters) {
  * Stops at the first lost or duplicated record, so that the logs end with the step that has caused it. Only `conclude` checks
  * the whole history: after two hours that takes many seconds, in which this process serves neither clients nor the store.
  */
-async function runSchedule(run) {
+async function runSchedule(run: Run) {
   const stopAt = Date.now() + stopAfterMinutes * 60_000;
   for (const [index, step] of steps.entries()) {
     // The last step is the quiet period, which every run needs.
@@ -102,7 +110,7 @@ async function runSchedule(run) {
 async function exercise() {
   const exporters = await startTraceCollector();
   print(`starting ${system.name}`);
-  const cluster = await startCluster({ system, cliCommand: release.cli.command, directory, history, logs });
+  const cluster = await startCluster({ system, cliCommand: release.cli!.command, directory, history, logs });
   await cluster.operator.setUpApplication(system);
   startObservers({ cluster, history, logs });
   const links = system.isMilena ? await startMirrorLinks({ cluster, history, logs }) : undefined;
@@ -121,7 +129,7 @@ async function exercise() {
   }
 }
 
-function conclude(clusterFindings) {
+function conclude(clusterFindings: Finding[]) {
   const { counts, findings: recordFindings } = checkRecords(history, timeline);
   const machines = checkMachines(history);
   const findings = [
@@ -136,7 +144,8 @@ function conclude(clusterFindings) {
     ...checkQuietPeriods(history, timeline),
   ];
   const pauses = longestPauses(history);
-  const describePause = (pause) => (pause === undefined ? '-' : `${(pause.ms / 1000).toFixed(1)} s (${pause.flow})`);
+  const describePause = (pause: (typeof pauses)[number] | undefined) =>
+    pause === undefined ? '-' : `${(pause.ms / 1000).toFixed(1)} s (${pause.flow})`;
   const figures = {
     'acknowledged records': counts.acknowledged,
     'lost with acks=all': counts.lost,
@@ -159,8 +168,8 @@ function conclude(clusterFindings) {
 // The kernel cannot end a process that waits for a frozen file system.
 process.on('exit', () => {
   for (const [, mountPoint] of readFileSync('/proc/self/mounts', 'utf8').matchAll(/^\S+ (\S+) xfs /gm))
-    if (mountPoint.startsWith(directory)) spawnSync('fsfreeze', ['--unfreeze', mountPoint]);
+    if (mountPoint!.startsWith(directory)) spawnSync('fsfreeze', ['--unfreeze', mountPoint!]);
 });
 for (const signal of ['SIGINT', 'SIGTERM'])
   process.on(signal, () => conclude([{ message: `interrupted by ${signal}` }]));
-conclude(await exercise().catch((error) => [{ message: error.message, at: Date.now() }]));
+conclude(await exercise().catch((error: Error) => [{ message: error.message, at: Date.now() }]));

@@ -1,8 +1,9 @@
 // Runs one step of the schedule, and waits until the cluster and the clients have recovered from it.
 import { ACKS_1_TOPIC, PAUSE_MS, QUIET_PAUSE_MS } from './clients/workload.ts';
-import type { Cluster } from './cluster/cluster.ts';
-import { EVENTS, isolatedBrokerIds, partitionsAtRisk } from './events/events.ts';
-import { DISTURBANCES, type History } from './history.ts';
+import type { Cluster, PartitionState } from './cluster/cluster.ts';
+import type { Node } from './cluster/node.ts';
+import { EVENTS, isolatedBrokerIds, partitionsAtRisk, type PlacedEvent } from './events/events.ts';
+import { DISTURBANCES, type History, type Entry } from './history.ts';
 import { describeEvent, type Event, type Step } from './schedule.ts';
 import { sleepSeconds, waitFor } from './wait-for.ts';
 
@@ -34,7 +35,11 @@ export interface Run {
 const LULL_MS = 10_000;
 
 /** Adds a period to the timeline while `work` runs, so that a step that fails is in the report too. */
-async function during({ timeline, print }, { type, title, mayLoseAcks1In }, work) {
+async function during(
+  { timeline, print }: Run,
+  { type, title, mayLoseAcks1In }: Pick<Period, 'type' | 'title' | 'mayLoseAcks1In'>,
+  work: (period: Period) => Promise<void>,
+) {
   const period: Period = { type, title, mayLoseAcks1In, from: Date.now(), until: Date.now(), notes: [] };
   timeline.push(period);
   print(title);
@@ -46,29 +51,31 @@ async function during({ timeline, print }, { type, title, mayLoseAcks1In }, work
 }
 
 /** The brokers of `node` that an event hits: all, or with `brokerIndex` only one. */
-function brokerIdsOf(cluster: Cluster, node, { target, brokerIndex }) {
+function brokerIdsOf(cluster: Cluster, node: Node | undefined, { target, brokerIndex }: Event) {
   if (node?.role !== 'broker') return [];
   if (brokerIndex === undefined) return node.ids;
   const isLeaderHit = target === 'acks=1 leader' && node.ids.includes(acks1Leader(cluster));
-  return [isLeaderHit ? acks1Leader(cluster) : node.ids[brokerIndex % node.ids.length]];
+  return [isLeaderHit ? acks1Leader(cluster) : node.ids[brokerIndex % node.ids.length]!];
 }
 
-const acks1Leader = ({ partitions }) => partitions[`${ACKS_1_TOPIC}-0`].leader;
+const acks1Leader = ({ partitions }: Cluster) => partitions[`${ACKS_1_TOPIC}-0`]!.leader;
 
 /** Gives each event its node. Two events of a step get different nodes. An event whose role the system lacks has none. */
-async function withNodes(cluster: Cluster, events: Event[]) {
+async function withNodes(cluster: Cluster, events: Event[]): Promise<PlacedEvent[]> {
   const needsQuorum = events.some(({ target }) => target?.endsWith(' controller'));
   const activeId = needsQuorum ? (await cluster.operator.describeQuorum()).leaderId : undefined;
-  const choose = {
-    'active controller': () => cluster.withId(activeId),
+  const choose: Record<string, () => Node | undefined> = {
+    'active controller': () => cluster.withId(activeId!),
     'standby controller': () => cluster.withRole('controller').find(({ id }) => id !== activeId),
     'acks=1 leader': () => cluster.withId(acks1Leader(cluster)),
   };
-  const taken = new Set();
+  const taken = new Set<Node | undefined>();
   return events.map((event) => {
     if (event.target === undefined) return event;
     const wanted = choose[event.target]?.() ?? cluster.nodes.find(({ name }) => name === event.target);
-    const node = taken.has(wanted) ? cluster.withRole(wanted?.role).find((each) => !taken.has(each)) : wanted;
+    const node = taken.has(wanted)
+      ? cluster.nodes.find((each) => each.role === wanted?.role && !taken.has(each))
+      : wanted;
     taken.add(node);
     return { ...event, node, brokerIds: brokerIdsOf(cluster, node, event) };
   });
@@ -88,8 +95,8 @@ export function waitForClients({ history, clients }: Run) {
 /** Otherwise the controller does this every five minutes, also in a quiet period. */
 async function electPreferredLeaders(run: Run) {
   const { cluster } = run;
-  const isPreferred = ({ leader, replicas }) => leader === replicas[0];
-  const moving = Object.keys(cluster.partitions).filter((name) => !isPreferred(cluster.partitions[name]));
+  const isPreferred = ({ leader, replicas }: PartitionState) => leader === replicas[0];
+  const moving = Object.keys(cluster.partitions).filter((name) => !isPreferred(cluster.partitions[name]!));
   if (moving.length === 0) return;
   await during(run, { type: 'election', title: 'elect the preferred leaders', mayLoseAcks1In: moving }, async () => {
     await cluster.operator.milena(['topic', 'elect-leader']);
@@ -100,20 +107,20 @@ async function electPreferredLeaders(run: Run) {
 
 async function runEvents(run: Run, planned: Event[]) {
   const { cluster, history, print } = run;
-  const applies = ({ kind, target, node }) =>
+  const applies = ({ kind, target, node }: PlacedEvent) =>
     (cluster.system.isMilena || !EVENTS[kind].isMilenaOnly) && (target === undefined || node !== undefined);
   const events = (await withNodes(cluster, planned)).filter(applies);
   if (events.length === 0) return print(`skipped, as it does not apply: ${planned.map(describeEvent).join('; ')}`);
-  const describe = ({ node, target, brokerIds, brokerIndex, ...event }: Event) =>
+  const describe = ({ node, target, brokerIds, brokerIndex, ...event }: PlacedEvent) =>
     describeEvent({
       ...event,
-      target: target === node?.name ? target : `${node.name} (${target})`,
+      target: target === node?.name ? target : `${node!.name} (${target})`,
       ...(brokerIndex !== undefined && (brokerIds === undefined ? { brokerIndex } : { broker: brokerIds[0] })),
     });
   const mayLoseAcks1In = partitionsAtRisk(cluster.partitions, events);
   await during(run, { type: 'fault', title: events.map(describe).join('; '), mayLoseAcks1In }, async (period) => {
     period.isolatedBrokerIds = events.flatMap((event) => isolatedBrokerIds(cluster, event));
-    period.keepsClients = events.length === 1 && events[0].peers === 'nodes';
+    period.keepsClients = events.length === 1 && events[0]!.peers === 'nodes';
     const note = (text: string) => {
       period.notes.push(text);
       print(`  ${text}`);
@@ -132,7 +139,7 @@ async function runEvents(run: Run, planned: Event[]) {
 }
 
 /** The quorum's epoch and the system's counters of changes, as lines. */
-async function readCounters({ nodes, system, operator }) {
+async function readCounters({ nodes, system, operator }: Cluster) {
   const lines = [`quorum epoch ${(await operator.describeQuorum()).leaderEpoch}`];
   for (const node of nodes)
     for (const line of await system.changeCounters(node, operator)) lines.push(`${node.name}: ${line}`);
@@ -141,7 +148,8 @@ async function readCounters({ nodes, system, operator }) {
 
 /** A broker sets a replica aside if it has lost its topic id, or was moved while the broker was down. */
 async function deleteStrayDirectories({ cluster, history, print }: Run) {
-  const isReported = ({ at, message }) => at > Date.now() - LULL_MS && message.startsWith('STRAY_DIRECTORIES');
+  const isReported = ({ at, message }: Entry<'warning'>) =>
+    at > Date.now() - LULL_MS && message.startsWith('STRAY_DIRECTORIES');
   if (!history.of('warning').some(isReported)) return;
   print('delete the stray directories');
   for (const id of cluster.withRole('broker').flatMap(({ ids }) => ids))

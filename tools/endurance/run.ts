@@ -2,15 +2,16 @@
 // (docs/internals/endurance.md).
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { SERVICES } from '../build/services.ts';
-import { buildArchives, unpackArchives } from '../conformance/harness/archives.ts';
+import { buildArchives, unpackArchives, type Release } from '../conformance/harness/archives.ts';
 import { root } from '../conformance/harness/cluster.ts';
+import { messageOf } from '../conformance/harness/message-of.ts';
+import { temporaryDirectory } from '../conformance/harness/temporary-directory.ts';
 import { installPrerequisites } from './prerequisites.ts';
-import { describeEvent, EVENT_KINDS, planSchedule, type Step } from './schedule.ts';
+import { describeEvent, EVENT_KINDS, isKind, planSchedule, type Step } from './schedule.ts';
 
 const USAGE = `Usage: npm run endurance -- [options]
 
@@ -57,26 +58,44 @@ function readOptions() {
     });
     if (!['milena', 'kafka'].includes(values.system))
       throw new Error(`--system must be milena or kafka, but is ${values.system}`);
-    const unknown = values.only?.find((kind) => !EVENT_KINDS.includes(kind));
+    const unknown = values.only?.find((kind) => !isKind(kind));
     if (unknown !== undefined) throw new Error(`--only must be a kind of event, but is ${unknown}`);
     // The history is in memory, and the volumes fill up with the topics that have no retention.
     const minutes = integer('minutes', values.minutes, 1, 120);
     const stopAfter = values['stop-after'];
     const stopAfterMinutes = stopAfter === undefined ? undefined : integer('stop-after', stopAfter, 1, 240);
-    return { ...values, minutes, stopAfterMinutes, seed: integer('seed', values.seed, 0, 2 ** 32 - 1) };
+    return {
+      ...values,
+      only: values.only?.filter(isKind),
+      minutes,
+      stopAfterMinutes,
+      seed: integer('seed', values.seed, 0, 2 ** 32 - 1),
+    };
   } catch (error) {
-    exitWithUsageError(`${error.message}\nRun \`npm run endurance -- --help\` for the options.`);
+    exitWithUsageError(`${messageOf(error)}\nRun \`npm run endurance -- --help\` for the options.`);
   }
 }
 
 /** Unpacks the archives into `directory`, and builds them first unless `archives` names a directory that has them. */
-async function prepareRelease(archives, directory: string) {
+async function prepareRelease(archives: string | undefined, directory: string) {
   const from = archives ?? join(directory, 'archives');
   if (archives === undefined) await buildArchives(from);
   const release = await unpackArchives(from, join(directory, 'release'));
   const missing = ['cli', ...SERVICES].filter((name) => !release[name]);
   if (missing.length > 0) throw new Error(`${from} has no release archive of: ${missing.join(', ')}`);
   return release;
+}
+
+/** The argument of isolated-run.ts. */
+export interface IsolatedOptions {
+  system: string;
+  steps: Step[];
+  stopAfterMinutes?: number | undefined;
+  release: Release;
+  directory: string;
+  out: string;
+  /** Repeats the schedule. */
+  command: string;
 }
 
 /** Runs the schedule in namespaces of its own, and returns the exit code. */
@@ -103,12 +122,20 @@ async function runIsolated(
     '--disable-warning=TimeoutNegativeWarning',
     join(import.meta.dirname, 'isolated-run.ts'),
   ];
-  const argument = JSON.stringify({ system, steps, stopAfterMinutes, release, directory, out, command });
+  const argument = JSON.stringify({
+    system,
+    steps,
+    stopAfterMinutes,
+    release,
+    directory,
+    out,
+    command,
+  } satisfies IsolatedOptions);
   const env = { ...process.env, TMPDIR: directory };
   const child = spawn('unshare', [...namespaces, ...script, argument], { stdio: 'inherit', env });
   // Ctrl-C reaches the run itself, which writes its report. unshare ignores SIGTERM, and passes on its own death.
   process.on('SIGINT', () => {}).on('SIGTERM', () => child.kill('SIGKILL'));
-  const [code] = await once(child, 'exit');
+  const [code]: (number | null)[] = await once(child, 'exit');
   return code ?? 1;
 }
 
@@ -119,9 +146,10 @@ else if (options.list)
   for (const step of steps)
     console.log('events' in step ? step.events.map(describeEvent).join('; ') : `quiet for ${step.quietSeconds} s`);
 else {
-  const problem = await installPrerequisites().catch((error) => error.message);
+  const problem = await installPrerequisites().catch((error: Error) => error.message);
   if (problem !== undefined) exitWithUsageError(`the test cannot run here: ${problem}`);
-  const directory = mkdtempSync(join(tmpdir(), 'milena-endurance-'));
-  process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
-  process.exitCode = await runIsolated(options, steps, directory).catch((error) => exitWithUsageError(error.message));
+  const directory = temporaryDirectory('milena-endurance');
+  process.exitCode = await runIsolated(options, steps, directory).catch((error: Error) =>
+    exitWithUsageError(error.message),
+  );
 }

@@ -1,7 +1,8 @@
-import { EVENT_KINDS, planSchedule } from './schedule.ts';
+import { EVENT_KINDS, planSchedule, type Event } from './schedule.ts';
 
 const SEEDS = Array.from({ length: 200 }, (_, seed) => seed * 7_919);
-const eventsOf = (options) => planSchedule(options).flatMap((step) => ('events' in step ? step.events : []));
+const eventsOf = (options: Parameters<typeof planSchedule>[0]) =>
+  planSchedule(options).flatMap((step) => ('events' in step ? step.events : []));
 
 it('gives the same events for a seed, whatever the length', () => {
   const short = eventsOf({ seed: 5, minutes: 10 });
@@ -17,7 +18,7 @@ it('has at least one event, and ends with a quiet period', () => {
 });
 
 it('measures a failover in every run', () => {
-  for (const seed of SEEDS) expect(eventsOf({ seed, minutes: 2 })[0].kind).toBe('failover');
+  for (const seed of SEEDS) expect(eventsOf({ seed, minutes: 2 })[0]!.kind).toBe('failover');
 });
 
 it('has every kind of event within 40 minutes', () => {
@@ -35,7 +36,7 @@ it('repeats the situations that have lost records within 20 minutes', () => {
 });
 
 it('never lets two nodes crash or lose writes in one step', () => {
-  const isDestructive = ({ kind }) => /kill|failover|power|volume|disk|flip|last-replica/.test(kind);
+  const isDestructive = ({ kind }: Event) => /kill|failover|power|volume|disk|flip|last-replica/.test(kind);
   for (const seed of SEEDS)
     for (const step of planSchedule({ seed, minutes: 60 }))
       if ('events' in step) expect(step.events.filter(isDestructive).length).toBeLessThanOrEqual(1);

@@ -5,7 +5,18 @@ import { seededRandom, type SeededRandom } from '../conformance/harness/seeded-r
  * `afterSeconds` counts from the start of the step. `target` is a node's name or one of `ROLE_TARGETS`. An event
  * hits all brokers of a machine, unless `brokerIndex` selects one.
  */
-export type Event = { kind: string; afterSeconds: number; seconds?: number; target?: string } & Record<string, any>;
+export interface Event {
+  kind: Kind;
+  afterSeconds: number;
+  seconds?: number | undefined;
+  target?: string | undefined;
+  brokerIndex?: number | undefined;
+  // Parameters of single kinds, which the checks need too. `Drawn` has all parameters of a kind.
+  peers?: string;
+  firstFails?: string;
+  intactFails?: string;
+  isLossyLeader?: boolean;
+}
 export type Step = { events: Event[] } | { quietSeconds: number };
 
 /** Targets that mean another node from time to time. The runner resolves them when a step begins. */
@@ -15,7 +26,7 @@ const BROKERS_PER_MACHINE = 4;
 const WITH_DISK = [...MACHINES, ...ROLE_TARGETS];
 const ANY_NODE = [...WITH_DISK, 'active controller', 'gateway', 'shim', 'registry-1', 'registry-2'];
 
-const STORE_FAULTS = ['slow', 'throttled', 'denied', 'hang', 'reset', 'lost-response'];
+const STORE_FAULTS = ['slow', 'throttled', 'denied', 'hang', 'reset', 'lost-response'] as const;
 
 const QUIET_SECONDS = 60;
 /** Planned time between two quiet periods. */
@@ -23,7 +34,7 @@ const BUSY_SECONDS = 300;
 /** Planned time for the cluster and the clients to recover from a step. */
 const RECOVERY_SECONDS = 15;
 /** Planned time of the events that have no `seconds`, or that take much longer than those. */
-const WORK_SECONDS = {
+const WORK_SECONDS: Partial<Record<Kind, number>> = {
   'last-replica': 45,
   'rolling-restart': 50,
   failover: 15,
@@ -38,7 +49,10 @@ const WORK_SECONDS = {
 const between = (random: SeededRandom, min: number, max: number) => min + random.below(max - min + 1);
 /** Half of the outages end well within `broker.session.timeout.ms` (9 s), and the others outlast it. */
 const outageSeconds = (random: SeededRandom) => (random.chance(0.5) ? between(random, 1, 5) : between(random, 10, 20));
-const onNode = (targets: string[]) => (random) => ({ target: random.pick(targets), seconds: outageSeconds(random) });
+const onNode = (targets: string[]) => (random: SeededRandom) => ({
+  target: random.pick(targets),
+  seconds: outageSeconds(random),
+});
 const onMachine = (random: SeededRandom) => ({ target: random.pick(MACHINES) });
 const onBroker = (random: SeededRandom) => ({
   target: random.pick([...MACHINES, 'acks=1 leader']),
@@ -49,6 +63,13 @@ const cut = (random: SeededRandom) => ({
   direction: random.pick(['both ways', 'both ways', 'inbound', 'outbound']),
   peers: random.pick(['nodes', 'nodes and clients']),
 });
+
+/** The parameters that are drawn without replacement. */
+interface Decks {
+  briefCuts: () => 'reset' | 'reject';
+  losses: () => 'drop-volume' | 'power-failure' | 'replace-disk';
+  firstToReturn: () => 'lossy' | 'first' | 'intact';
+}
 
 /** For each kind of event, how to draw its parameters. */
 const KINDS = {
@@ -65,7 +86,7 @@ const KINDS = {
   reject: cut,
   reset: cut,
   // The situation in which a guess about a failure does most harm: the leader is healthy and clients still reach it.
-  'brief-cut': (random: SeededRandom, decks) => ({
+  'brief-cut': (random: SeededRandom, decks: Decks) => ({
     target: 'acks=1 leader',
     how: decks.briefCuts(),
     seconds: between(random, 3, 5),
@@ -83,9 +104,9 @@ const KINDS = {
   }),
   'store-fault': (random: SeededRandom) => ({ how: random.pick(STORE_FAULTS), seconds: between(random, 5, 20) }),
   'kill-store': () => ({}),
-  'last-replica': (random: SeededRandom, decks) => ({
-    firstFails: random.pick(['restart', 'kill']),
-    intactFails: random.pick(['restart', 'restart', 'pause']),
+  'last-replica': (random: SeededRandom, decks: Decks) => ({
+    firstFails: random.pick(['restart', 'kill'] as const),
+    intactFails: random.pick(['restart', 'restart', 'pause'] as const),
     lossyFails: decks.losses(),
     isLossyLast: random.chance(0.3),
     isLossyLeader: random.chance(0.5),
@@ -100,11 +121,18 @@ const KINDS = {
   'change-topics': () => ({}),
 };
 
+export type Kind = keyof typeof KINDS;
+
+/** The parameters of an event of this kind. */
+export type Drawn<Of extends Kind> = ReturnType<(typeof KINDS)[Of]>;
+
+export const isKind = (name: string): name is Kind => Object.hasOwn(KINDS, name);
+
 /** The names of all kinds of event. */
-export const EVENT_KINDS = Object.keys(KINDS);
+export const EVENT_KINDS = Object.keys(KINDS).filter(isKind);
 
 /** The kinds that may follow another event at once. None of them can lose a write, so no pair loses two replicas. */
-const SECOND_KINDS = [
+const SECOND_KINDS: Kind[] = [
   'pause',
   'pause-broker',
   'restart',
@@ -120,14 +148,14 @@ const OVERLAPPABLE = new Set([
   ...['kill', 'kill-supervisor', 'power-failure', 'drop-volume', 'freeze-disk', 'fill-disk', 'replace-disk'],
 ]);
 /** The kinds that have lost records before. They get every third step. */
-const FREQUENT_KINDS = ['last-replica', 'brief-cut'];
+const FREQUENT_KINDS: Kind[] = ['last-replica', 'brief-cut'];
 
 /** Draws without replacement and reshuffles when empty, so that a run of moderate length meets every item. */
-function deck(random, items: string[]) {
-  const left = [];
+function deck<const Item>(random: SeededRandom, items: readonly Item[]) {
+  const left: Item[] = [];
   return () => {
     if (left.length === 0) left.push(...items);
-    return left.splice(random.below(left.length), 1)[0];
+    return left.splice(random.below(left.length), 1)[0]!;
   };
 }
 
@@ -140,7 +168,15 @@ const plannedSeconds = (events: Event[]) =>
  * shorter one.
  * @param options `only` limits the kinds, and disables overlaps.
  */
-export function planSchedule({ seed, minutes, only }: { seed: number; minutes: number; only?: string[] }): Step[] {
+export function planSchedule({
+  seed,
+  minutes,
+  only,
+}: {
+  seed: number;
+  minutes: number;
+  only?: Kind[] | undefined;
+}): Step[] {
   const random = seededRandom(seed);
   const decks = {
     briefCuts: deck(random, ['reset', 'reset', 'reject']),
@@ -149,8 +185,8 @@ export function planSchedule({ seed, minutes, only }: { seed: number; minutes: n
   };
   const frequent = deck(random, FREQUENT_KINDS);
   const other = deck(random, only ?? EVENT_KINDS.filter((kind) => ![...FREQUENT_KINDS, 'failover'].includes(kind)));
-  const draw = (kind: string, afterSeconds: number) => ({ kind, afterSeconds, ...KINDS[kind](random, decks) });
-  const steps = [];
+  const draw = (kind: Kind, afterSeconds: number): Event => ({ kind, afterSeconds, ...KINDS[kind](random, decks) });
+  const steps: Step[] = [];
   let elapsedSeconds = 0;
   let busySeconds = 0;
   for (let index = random.below(3); steps.length === 0 || elapsedSeconds < minutes * 60 - QUIET_SECONDS; index += 1) {
@@ -165,7 +201,7 @@ export function planSchedule({ seed, minutes, only }: { seed: number; minutes: n
     const first = draw(only === undefined ? nextKind() : other(), 0);
     const events = [first];
     if (only === undefined && OVERLAPPABLE.has(first.kind) && random.chance(0.4))
-      events.push(draw(random.pick(SECOND_KINDS), random.below(first.seconds + 1)));
+      events.push(draw(random.pick(SECOND_KINDS), random.below(first.seconds! + 1)));
     steps.push({ events });
     elapsedSeconds += plannedSeconds(events);
     busySeconds += plannedSeconds(events);
@@ -174,7 +210,13 @@ export function planSchedule({ seed, minutes, only }: { seed: number; minutes: n
 }
 
 /** One line that states an event with all its parameters. */
-export function describeEvent({ kind, afterSeconds, target, seconds, ...others }: Event) {
+export function describeEvent({
+  kind,
+  afterSeconds,
+  target,
+  seconds,
+  ...others
+}: Event & { broker?: number | undefined }) {
   const details = Object.entries(others).map(([key, value]) => `${key}=${value}`);
   return [
     afterSeconds > 0 ? `after ${afterSeconds} s,` : '',

@@ -1,19 +1,18 @@
 // `npm run jaeger-demo`: runs Jaeger and a temporary cluster that exports to it, and prints links to the first traces.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { Readable } from 'node:stream';
 import { parseArgs } from 'node:util';
 import { buildIfChanged, milena } from '../build/if-changed.ts';
 import { until } from '../conformance/harness/process.ts';
-import { launchJaeger } from '../conformance/harness/tracing/jaeger.ts';
+import { temporaryDirectory } from '../conformance/harness/temporary-directory.ts';
+import { launchJaeger, type Jaeger } from '../conformance/harness/tracing/jaeger.ts';
 import { exportTo } from '../conformance/harness/tracing/traced-cluster.ts';
 import { findJaeger } from './find-jaeger.ts';
 import { createTopic, produce, quorumLeader, SEARCHES, TOPIC } from './first-traces.ts';
+import type { ReadyLine } from '../../apps/milena/src/dev/ready-line.ts';
 
 const TRACE_WITHIN_MS = 10_000;
 const USAGE = `Usage: npm run jaeger-demo -- [options]
@@ -24,7 +23,7 @@ const USAGE = `Usage: npm run jaeger-demo -- [options]
 
 async function checkPort(port: number) {
   const server = createServer().listen(port, '127.0.0.1');
-  await once(server, 'listening').catch((error) => {
+  await once(server, 'listening').catch((error: NodeJS.ErrnoException) => {
     const problem = error.code === 'EADDRINUSE' ? `port ${port} is in use` : error.message;
     throw new Error(`${problem} (Jaeger's UI); stop the process that uses it, or choose another port with --ui-port`);
   });
@@ -32,15 +31,15 @@ async function checkPort(port: number) {
 }
 
 /** Returns the URL of a trace that matches the search, or that of the search page if none has arrived in time. */
-async function linkTo(jaeger, search) {
+async function linkTo(jaeger: Jaeger, search: (typeof SEARCHES)[string]) {
   const first = async () => (await jaeger.find(search.role, search.operation, search.tags))[0];
   return until(search.operation, TRACE_WITHIN_MS, first).then(
-    ([{ traceId }]) => `${jaeger.url}/trace/${traceId}`,
+    (spans) => `${jaeger.url}/trace/${spans[0]!.traceId}`,
     () => `${jaeger.url}/search`,
   );
 }
 
-async function banner(jaeger, ready) {
+async function banner(jaeger: Jaeger, ready: ReadyLine) {
   await createTopic(ready.http);
   await produce(ready.bootstrap);
   const links = await Promise.all(
@@ -72,8 +71,8 @@ ${controllers.map(({ id, pid }) => `  kill -9 ${pid}   # controller ${id}${id ==
 }
 
 /** Runs `milena dev` until it exits or `signal` aborts, and returns its exit code. */
-async function runCluster(jaeger, flags: string[], signal) {
-  const data = mkdtempSync(join(tmpdir(), 'milena-jaeger-demo-'));
+async function runCluster(jaeger: Jaeger, flags: string[], signal: AbortSignal) {
+  const data = temporaryDirectory('milena-jaeger-demo');
   const args = [milena, 'dev', '--json', '--controllers', '3', '--brokers', '3', '--data', data, ...flags];
   // The IPC channel stops the cluster if this process is killed.
   const dev = spawn(process.execPath, args, {
@@ -88,20 +87,18 @@ async function runCluster(jaeger, flags: string[], signal) {
   const exited = once(dev, 'exit');
   signal.addEventListener('abort', () => dev.kill());
   try {
-    const stdout = dev.stdout as Readable;
-    const shown = once(createInterface(stdout), 'line')
-      .then(([line]) => banner(jaeger, JSON.parse(line)))
+    const shown = once(createInterface(dev.stdout!), 'line')
+      .then(([line]: string[]) => banner(jaeger, JSON.parse(line!)))
       .then((text) => signal.aborted || console.log(text));
-    await Promise.race([shown, exited]).catch((error) => {
+    await Promise.race([shown, exited]).catch((error: Error) => {
       if (signal.aborted) return;
       dev.kill();
       throw error;
     });
-    const [code] = await exited;
+    const [code]: (number | null)[] = await exited;
     return code ?? (signal.aborted ? 0 : 1);
   } finally {
     await exited;
-    rmSync(data, { recursive: true, force: true });
   }
 }
 
@@ -134,4 +131,4 @@ async function main() {
   }
 }
 
-process.exit(await main().catch((error) => (console.error(`milena: ${error.message}`), 1)));
+process.exit(await main().catch((error: Error) => (console.error(`milena: ${error.message}`), 1)));

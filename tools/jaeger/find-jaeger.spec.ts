@@ -11,7 +11,7 @@ const image = `jaegertracing/jaeger:${version}`;
 const docker = (working: string[]) => `case $1 in ${working.join('|')}) exit 0 ;; esac; exit 1`;
 
 /** Returns what `findJaeger` returns or throws, with only these shell scripts on the PATH. */
-function find(scripts) {
+function find(scripts: Record<string, string>) {
   const bin = mkdtempSync(join(tmpdir(), 'milena-bin-'));
   for (const [name, text] of Object.entries(scripts))
     writeFileSync(join(bin, name), `#!/bin/sh\n${text}`, { mode: 0o755 });

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { messageOf } from '../conformance/harness/message-of.ts';
 import { buildJaeger, jaeger, jaegerUi, unmet } from '../conformance/harness/prerequisites.ts';
 import { expect } from '../conformance/harness/process.ts';
 
@@ -43,7 +44,7 @@ async function compiled() {
     await buildJaeger((current) => (step = current));
     return { binary: jaeger(), staticFiles: jaegerUi() };
   } catch (error) {
-    throw new Error(`failed to build Jaeger: ${error.message}\n${ALTERNATIVES}`, { cause: error });
+    throw new Error(`failed to build Jaeger: ${messageOf(error)}\n${ALTERNATIVES}`, { cause: error });
   } finally {
     clearInterval(timer);
   }

@@ -30,7 +30,9 @@ const PAGES = {
 
 const [directory = join(root, 'docs', 'images')] = process.argv.slice(2);
 
-async function shoot({ page, visit }, name: string, path: string, waitMs = SETTLE_MS) {
+type Tab = Awaited<ReturnType<typeof openConsole>>;
+
+async function shoot({ page, visit }: Tab, name: string, path: string, waitMs = SETTLE_MS) {
   await visit(path);
   await delay(waitMs);
   await page.screenshot({ path: join(directory, `console-${name}.png`) });
@@ -62,7 +64,7 @@ async function addExamples(cluster: Cluster) {
     const text = JSON.stringify({ type: 'record', name: 'Payment', fields: fields.slice(0, count) });
     await admin('SchemaService/RegisterSchema', { name: 'subjects/payments-value', schema: { text } });
   }
-  const session = new ZookeeperSession(cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER'));
+  const session = new ZookeeperSession(cluster.listener('zookeeper', cluster.ids('zookeeper')[0]!, 'ZOOKEEPER'));
   await session.begin();
   const pings = setInterval(() => void session.request('ping'), 2_000).unref();
   const acl = [{ permissions: 31, scheme: 'world', id: 'anyone' }];
@@ -78,7 +80,7 @@ async function addExamples(cluster: Cluster) {
 }
 
 /** Shows a link with a stopped partition. It comes last, because the cluster is then no longer healthy. */
-async function shootMirrors(tab, cluster: Cluster) {
+async function shootMirrors(tab: Tab, cluster: Cluster) {
   const mirror = await startMilenaSource(new OperatedCluster(cluster), { brokers: 2 });
   try {
     await mirror.createLink();
@@ -93,7 +95,7 @@ async function shootMirrors(tab, cluster: Cluster) {
 buildIfChanged();
 await withConsoleCluster({ demo: true }, async (cluster) => {
   await withBrowser(async (browser) => {
-    const open = (colorScheme: string) =>
+    const open = (colorScheme: 'light' | 'dark') =>
       openConsole(browser, consoleUrl(cluster), { viewport: VIEWPORT, colorScheme });
     const light = await open('light');
     await shoot(light, 'group', '/groups/offsets?id=demo-analytics', CHART_MS);

@@ -7,7 +7,7 @@ import { buildIfChanged } from '../build/if-changed.ts';
 import { root, startCluster } from '../conformance/harness/cluster.ts';
 import { jaegerV1, unmet } from '../conformance/harness/prerequisites.ts';
 import { expect } from '../conformance/harness/process.ts';
-import { launchJaeger } from '../conformance/harness/tracing/jaeger.ts';
+import { launchJaeger, type Jaeger } from '../conformance/harness/tracing/jaeger.ts';
 import { screenshotTrace } from '../conformance/harness/tracing/screenshots.ts';
 import { exportTo } from '../conformance/harness/tracing/traced-cluster.ts';
 import { createTopic, produce, SEARCHES } from '../jaeger/first-traces.ts';
@@ -18,11 +18,11 @@ const SETTLE_MS = 3_000;
 const PRODUCE_COUNT = 5;
 
 /** Causes the traces on a new cluster. Returns the time (epoch ms) before which traces belong to the cluster's start. */
-async function causeTraces(jaeger) {
+async function causeTraces(jaeger: Jaeger) {
   const cluster = await startCluster({ gateways: 1, shims: 1, env: exportTo(jaeger) });
   try {
     const active = await cluster.activeController();
-    const http = cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP');
+    const http = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'HTTP');
     // A gateway's first call also pays for compiling code.
     await createTopic(http, 'warm-up');
     await delay(SETTLE_MS);
@@ -50,8 +50,8 @@ try {
   const sinceMs = await causeTraces(jaeger);
   for (const [name, { role, operation, tags }] of Object.entries(SEARCHES)) {
     const [spans] = (await jaeger.find(role, operation, tags))
-      .filter(([first]) => first.startMs >= sinceMs)
-      .sort((left, right) => right.length - left.length || left[0].durationMs - right[0].durationMs);
+      .filter(([first]) => first!.startMs >= sinceMs)
+      .sort((left, right) => right.length - left.length || left[0]!.durationMs - right[0]!.durationMs);
     if (spans === undefined) {
       console.warn(`skipped trace-${name}.png: no ${role} has a trace of ${operation}`);
       continue;

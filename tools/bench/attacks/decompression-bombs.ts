@@ -5,12 +5,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import kafkajs from 'kafkajs';
 import { kafkajsClient } from '../../conformance/harness/secured/kafka-clients.ts';
+import type { HostileLogin } from './attacks.ts';
 
 const { CompressionCodecs, CompressionTypes, Partitioners } = kafkajs;
-const login = JSON.parse(process.argv[2]);
+const login: HostileLogin = JSON.parse(process.argv[2]!);
 const apartMs = Number(process.argv[3]);
 const reconnect = process.argv[4];
-const bomb = Buffer.concat(Array(512).fill(gzipSync(Buffer.alloc(1 << 20))));
+const bomb = Buffer.concat(Array<Buffer>(512).fill(gzipSync(Buffer.alloc(1 << 20))));
 CompressionCodecs[CompressionTypes.GZIP] = () => ({ compress: async () => bomb });
 const batch = { topic: login.topic, compression: CompressionTypes.GZIP, messages: [{ value: '' }] };
 
@@ -20,7 +21,7 @@ for (;;) {
   const producer = kafkajsClient(login).producer({ createPartitioner: Partitioners.DefaultPartitioner });
   await producer.connect();
   do {
-    await producer.send(batch).catch(({ type }) => (count += type === 'INVALID_RECORD' ? 1 : 0));
+    await producer.send(batch).catch(({ type }: { type?: string }) => (count += type === 'INVALID_RECORD' ? 1 : 0));
     await delay(apartMs);
   } while (reconnect === undefined);
   await producer.disconnect();

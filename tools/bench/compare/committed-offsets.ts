@@ -16,7 +16,8 @@ const offsetOf = (group: number, partition: number) => group * offsetsPerGroup +
 
 /** Connections to the brokers by ID, each opened on first use after a start. */
 export class Brokers {
-  #clients = new Map();
+  #clients = new Map<number, RecordingKafkaClient>();
+  readonly cluster: Cluster;
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
@@ -25,19 +26,19 @@ export class Brokers {
   at(id: number) {
     if (!this.#clients.has(id))
       this.#clients.set(id, new RecordingKafkaClient(this.cluster.listener('broker', id, 'PLAINTEXT'), ''));
-    return this.#clients.get(id);
+    return this.#clients.get(id)!;
   }
 
   async coordinator() {
     return until('a coordinator', 60_000, async () => {
       const request = { CoordinatorType: 0, CoordinatorKeys: [nameOf(0)] };
-      const { Coordinators } = await this.at(this.cluster.ids('broker')[0]).request('FindCoordinator', 4, request);
+      const { Coordinators } = await this.at(this.cluster.ids('broker')[0]!).request('FindCoordinator', 4, request);
       return Coordinators?.[0]?.ErrorCode === 0 ? Coordinators[0].NodeID : undefined;
     });
   }
 
   /** Waits until a broker returns the last offset that a group committed. */
-  async fetched(ids, group: number, { pauseMs = 0 } = {}) {
+  async fetched(ids: readonly number[], group: number, { pauseMs = 0 } = {}) {
     const wanted = [{ Topic: topic, Partitions: [offsetsPerGroup - 1] }];
     for (;;) {
       for (const id of ids) {
@@ -61,8 +62,8 @@ export class Brokers {
 }
 
 /** Creates the topic and commits every offset `times` times, some groups at a time. */
-export async function commitOffsets(cluster: Cluster, { groups, times }) {
-  const admin = new kafkajs.Kafka({ brokers: [cluster.bootstrap.split(',')[0]], logLevel: 0 }).admin();
+export async function commitOffsets(cluster: Cluster, { groups, times }: { groups: number; times: number }) {
+  const admin = new kafkajs.Kafka({ brokers: [cluster.bootstrap.split(',')[0]!], logLevel: 0 }).admin();
   await admin.connect();
   await admin.createTopics({ topics: [{ topic, numPartitions: offsetsPerGroup, replicationFactor: 1 }] });
   await admin.disconnect();

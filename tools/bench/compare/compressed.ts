@@ -1,7 +1,7 @@
 // The broker's CPU time per record and its memory, with compressed traffic.
 import { Kafka, logLevel } from 'kafkajs';
 import { produce, withTopic } from './loads.ts';
-import { settings, withPeers } from './peers.ts';
+import { settings, withPeers, type Peer } from './peers.ts';
 import { runRounds } from './rounds.ts';
 import type { Context } from './workloads.ts';
 
@@ -22,12 +22,12 @@ start script.`;
 
 export const highlights = ['zstd, CPU µs per record', 'lz4, CPU µs per record'];
 
-async function microsPerRecord(peer, topic: string, records: number, set: string[]) {
+async function microsPerRecord(peer: Peer, topic: string, records: number, set: string[]) {
   const { cpu } = await produce(peer, topic, { count: records, set: [...common, ...set] });
   return (cpu * 1e6) / records;
 }
 
-async function load(peer) {
+async function load(peer: Peer) {
   const row = (records: number, ...set: string[]) =>
     withTopic(peer, {}, (topic) => microsPerRecord(peer, topic, records, set));
   const zstd = 'compression.type=zstd';
@@ -44,7 +44,7 @@ async function load(peer) {
 }
 
 /** The topic stays for all rounds: creating and deleting its logs would cost CPU time during the other rows. */
-async function createWideTopic(peer) {
+async function createWideTopic(peer: Peer) {
   const admin = new Kafka({ brokers: peer.bootstrap.split(','), logLevel: logLevel.NOTHING }).admin();
   await admin.connect();
   try {

@@ -21,11 +21,11 @@ const idleMs = 1200;
 export const title = 'Restart with a million committed offsets';
 export const description = `Milena only, with its RocksDB state store and with the store deleted. One broker holds ${groups * offsetsPerGroup} offsets of ${groups} groups in one partition of \`__consumer_offsets\`. Each offset was committed ${times === 1 ? 'once, which is the worst case for the store: the log has no overwritten commits that the store could skip' : `${times} times`}. The restart is timed from SIGTERM until OffsetFetch returns the last group's offset. CPU time is counted until the broker is idle, so it includes rebuilding a deleted store. All files are in the page cache.`;
 
-const cpuSeconds = (cluster: Cluster, id) =>
+const cpuSeconds = (cluster: Cluster, id: number) =>
   new Peer('', { bootstrap: '', pids: [cluster.pid('broker', id)] }).cpuSeconds;
 
 /** Waits until the broker has finished its background work. */
-function untilIdle(cluster: Cluster, id) {
+function untilIdle(cluster: Cluster, id: number) {
   return until('the broker to be idle', 120_000, async () => {
     const before = cpuSeconds(cluster, id);
     await delay(idleMs);
@@ -33,7 +33,7 @@ function untilIdle(cluster: Cluster, id) {
   });
 }
 
-async function restart(cluster: Cluster, id, { deleteStore }) {
+async function restart(cluster: Cluster, id: number, { deleteStore }: { deleteStore: boolean }) {
   const signalled = performance.now();
   cluster.signal('broker', id, 'SIGTERM');
   await cluster.exited('broker', id, 60_000);
@@ -62,7 +62,7 @@ export async function measure({ rounds, figures, print }: Context) {
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const cluster = await startCluster({ controllers: 1, brokers: 1, set: oneCoordinator });
   try {
-    const [id] = cluster.ids('broker');
+    const id = cluster.ids('broker')[0]!;
     await commitOffsets(cluster, { groups, times });
     await untilIdle(cluster, id);
     for (let round = 0; round < rounds; round += 1) {

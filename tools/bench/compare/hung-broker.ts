@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { hangBroker, untilFullIsr } from '../../conformance/harness/hung-brokers.ts';
 import { until } from '../../conformance/harness/process.ts';
 import { withTopic } from './loads.ts';
-import { settings, withPeers } from './peers.ts';
+import { settings, withPeers, type Peer } from './peers.ts';
 import { runRounds } from './rounds.ts';
 import type { Context } from './workloads.ts';
 
@@ -25,39 +25,39 @@ export const description = `One of three combined nodes is paused with SIGSTOP. 
 Both sides have their default timeouts. Kafka also fails over sooner with a lower \`broker.session.timeout.ms\`, at the risk of losing records written with \`acks=1\`. Milena has \`broker.fast.fencing.backoff.ms=0\`, because the rounds pause the same broker several times a minute. Milena is no faster than Kafka if the paused broker receives writes with \`acks=1\` or is in an ISR that cannot spare it. Clients notice a new leader only after their own timeouts: see [hung brokers](../operate/hung-brokers.md).`;
 
 /** The leader of the quorum that a node has persisted, or -1. Both sides write this file in the same format. */
-function quorumLeader(logDir) {
+function quorumLeader(logDir: string) {
   const text = readFileSync(join(logDir, '__cluster_metadata-0', 'quorum-state'), 'utf8');
   return Number(/"leaderId":\s*(-?\d+)/.exec(text)?.[1] ?? -1);
 }
 
 /** Waits until all nodes agree on the active controller, and returns its ID. */
-const activeController = ({ logDirs }) =>
+const activeController = ({ logDirs }: Peer) =>
   until('an active controller', withinMs, () => {
     const [first, ...others] = logDirs.map(quorumLeader);
     return first !== -1 && others.every((id) => id === first) ? first : undefined;
   });
 
-async function hangActiveController(peer) {
+async function hangActiveController(peer: Peer) {
   const id = await activeController(peer);
   await delay(Math.random() * fetchWaitMs);
   const pausedAt = performance.now();
-  process.kill(peer.pids[id - 1], 'SIGSTOP');
+  process.kill(peer.pids[id - 1]!, 'SIGSTOP');
   try {
     const isReplaced = () => peer.logDirs.some((logDir) => ![id, -1].includes(quorumLeader(logDir)));
     await until('another active controller', withinMs, isReplaced);
     return { 'new active controller, s': (performance.now() - pausedAt) / 1e3 };
   } finally {
-    process.kill(peer.pids[id - 1], 'SIGCONT');
+    process.kill(peer.pids[id - 1]!, 'SIGCONT');
   }
 }
 
-const hangOtherBroker = (peer) =>
+const hangOtherBroker = (peer: Peer) =>
   withTopic(peer, {}, async (topic) => {
     const { bootstrap, pids } = peer;
     const id = ((await activeController(peer)) % pids.length) + 1;
     await untilFullIsr(bootstrap, topic);
     await delay(Math.random() * heartbeatIntervalMs);
-    const { newLeadersMs, acksAllMs } = await hangBroker({ bootstrap, topic, id, pid: pids[id - 1] });
+    const { newLeadersMs, acksAllMs } = await hangBroker({ bootstrap, topic, id, pid: pids[id - 1]! });
     return { 'new leaders, s': newLeadersMs / 1e3, 'acks=all resumes where the broker follows, s': acksAllMs / 1e3 };
   });
 

@@ -1,6 +1,14 @@
 // Draws latency against rate as SVG, with logarithmic axes and one panel for each value of linger.ms.
 import { median } from '../../conformance/harness/process.ts';
 import { kafka, milena } from './tables.ts';
+import type { ByPeer } from './workloads.ts';
+
+export type Percentile = 'p50' | 'p99';
+
+interface Panel {
+  lingerMs: number;
+  points: ({ rate: number } & Record<Percentile, ByPeer>)[];
+}
 
 const size = { panel: 380, left: 64, right: 14, inset: 20, top: 62, bottom: 290, height: 340 };
 const series = [
@@ -8,7 +16,7 @@ const series = [
   { peer: kafka, percentile: 'p50', classes: 'kafka p50' },
   { peer: milena, percentile: 'p99', classes: 'milena p99' },
   { peer: milena, percentile: 'p50', classes: 'milena p50' },
-];
+] as const;
 const style = `
 text { font: 12px system-ui, sans-serif; fill: #57606a } .title { font-weight: 600 }
 path { fill: none; stroke-width: 2 } .grid { stroke: #8b949e; stroke-width: 1; opacity: 0.3 } .p50 { stroke-dasharray: 4 4 }
@@ -18,29 +26,29 @@ path.kafka { stroke: #d9730d } circle.kafka { fill: #d9730d } path.milena { stro
 
 /** Maps the values from `low` to `high` logarithmically to the pixels from `from` to `to`. */
 const logScale =
-  ([low, high], [from, to]) =>
-  (value) =>
+  ([low, high]: [number, number], [from, to]: [number, number]) =>
+  (value: number) =>
     Number((from + ((to - from) * Math.log(value / low)) / Math.log(high / low)).toFixed(1));
 
 /** The values 0.1, 0.3, 1, 3, 10 and so on that enclose `values`. */
-function ticksAround(values) {
+function ticksAround(values: number[]) {
   const all = [0.01, 0.1, 1, 10, 100, 1_000, 10_000].flatMap((power) => [power, Number((3 * power).toPrecision(1))]);
   const first = all.findLastIndex((tick) => tick < Math.min(...values));
   const last = all.findIndex((tick) => tick > Math.max(...values));
   return all.slice(first, last + 1);
 }
 
-function drawPanel({ lingerMs, points }, ticks: number[]) {
+function drawPanel({ lingerMs, points }: Panel, ticks: number[]) {
   const left = size.left;
   const right = size.panel - size.right;
-  const x = logScale([points[0].rate, points.at(-1).rate], [left + size.inset, right - size.inset]);
-  const y = logScale([ticks[0], ticks.at(-1)], [size.bottom, size.top]);
+  const x = logScale([points[0]!.rate, points.at(-1)!.rate], [left + size.inset, right - size.inset]);
+  const y = logScale([ticks[0]!, ticks.at(-1)!], [size.bottom, size.top]);
   const centered = (atX: number, atY: number, text: string, attributes = '') =>
     `<text x="${atX}" y="${atY}" text-anchor="middle"${attributes}>${text}</text>`;
   const lines = series.map(({ peer, percentile, classes }) => {
     const dots = points
       .filter((point) => peer in point[percentile])
-      .map((point) => [x(point.rate), y(median(point[percentile][peer]))]);
+      .map((point) => [x(point.rate), y(median(point[percentile][peer]!))]);
     const circles = dots.map(([atX, atY]) => `<circle class="${classes}" cx="${atX}" cy="${atY}" r="3"/>`);
     return dots.length === 0 ? '' : `<path class="${classes}" d="M${dots.join('L')}"/>${circles.join('')}`;
   });
@@ -58,7 +66,7 @@ function drawPanel({ lingerMs, points }, ticks: number[]) {
  * `panels` is a list of `{ lingerMs, points: [{ rate, p50, p99 }] }` with ascending rates. `p50` and `p99` hold the
  * rounds' milliseconds by cluster name. A cluster that is missing from a point gets no dot there.
  */
-export function latencyChart(panels) {
+export function latencyChart(panels: Panel[]) {
   const points = panels.flatMap((panel) => panel.points);
   const ticks = ticksAround(
     points.flatMap(({ p50, p99 }) => [...Object.values(p50), ...Object.values(p99)].map(median)),

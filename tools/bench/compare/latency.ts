@@ -1,11 +1,16 @@
 // Produce latency against rate, with three replicas and acks=all.
 import { median } from '../../conformance/harness/process.ts';
-import { latencyChart } from './latency-chart.ts';
+import { latencyChart, type Percentile } from './latency-chart.ts';
 import { produce, withTopic } from './loads.ts';
-import { settings, withPeers } from './peers.ts';
-import { runRounds } from './rounds.ts';
+import { settings, withPeers, type Peer } from './peers.ts';
+import { runRounds, type Measured } from './rounds.ts';
 import { cell, kafka, milena, table, verdictCell } from './tables.ts';
-import type { Context } from './workloads.ts';
+import type { Context, Figures } from './workloads.ts';
+
+interface Point {
+  lingerMs: number;
+  rate: number;
+}
 
 /** Rates are in records per second. */
 const curves = [
@@ -15,7 +20,7 @@ const curves = [
 const pointSeconds = 3;
 /** Many small requests, so that the JIT compilers optimize the request path. One discarded round follows. */
 const jitWarmUp = { lingerMs: 0, rate: 2_000 };
-const warmUpSeconds = { [kafka]: 45, [milena]: 15 };
+const warmUpSeconds: Record<string, number> = { [kafka]: 45, [milena]: 15 };
 /** A cluster sustains a rate if it acknowledges at least this share of it. */
 const sustainedShare = 0.98;
 /**
@@ -35,12 +40,12 @@ const acknowledgedRate = 'acknowledged, 1/s';
 
 export const highlights = [rowName(5, 1_000, 'p50, ms'), rowName(5, 1_000, 'p99, ms')];
 
-const producePaced = (peer, topic: string, { lingerMs, rate, seconds }) =>
+const producePaced = (peer: Peer, topic: string, { lingerMs, rate, seconds }: Point & { seconds: number }) =>
   produce(peer, topic, { count: rate * seconds, set: [...likeJava, `linger.ms=${lingerMs}`, `rate=${rate}`] });
 
-const measureCurves = (peer) =>
+const measureCurves = (peer: Peer) =>
   withTopic(peer, {}, async (topic) => {
-    const measured = {};
+    const measured: Measured = {};
     for (const { lingerMs, rates } of curves)
       for (const rate of rates) {
         const { p50, p99, records, seconds } = await producePaced(peer, topic, {
@@ -59,21 +64,21 @@ export const measure = ({ starts, rounds, figures }: Context) =>
   withPeers(starts, 3, { ...settings(3), 'min.insync.replicas': '2' }, async (peers) => {
     for (const peer of peers)
       await withTopic(peer, {}, (topic) =>
-        producePaced(peer, topic, { ...jitWarmUp, seconds: warmUpSeconds[peer.name] }),
+        producePaced(peer, topic, { ...jitWarmUp, seconds: warmUpSeconds[peer.name]! }),
       );
     await runRounds(peers, measureCurves, 1, {});
     await runRounds(peers, measureCurves, rounds, figures);
   });
 
 /** The rounds' values of one point by cluster name, without the clusters that did not sustain the rate. */
-function sustained(figures, { lingerMs, rate }, percentile: string) {
-  const acknowledged = figures[rowName(lingerMs, rate, acknowledgedRate)];
-  const byPeer = Object.entries(figures[rowName(lingerMs, rate, `${percentile}, ms`)]);
-  return Object.fromEntries(byPeer.filter(([peer]) => median(acknowledged[peer]) >= sustainedShare * rate));
+function sustained(figures: Figures, { lingerMs, rate }: Point, percentile: string) {
+  const acknowledged = figures[rowName(lingerMs, rate, acknowledgedRate)]!;
+  const byPeer = Object.entries(figures[rowName(lingerMs, rate, `${percentile}, ms`)]!);
+  return Object.fromEntries(byPeer.filter(([peer]) => median(acknowledged[peer]!) >= sustainedShare * rate));
 }
 
 /** The percentiles without the values of clusters that did not sustain the rate. */
-export const comparable = (figures) =>
+export const comparable = (figures: Figures) =>
   Object.fromEntries(
     curves.flatMap(({ lingerMs, rates }) =>
       rates.flatMap((rate) =>
@@ -85,7 +90,7 @@ export const comparable = (figures) =>
     ),
   );
 
-export function render(figures) {
+export function render(figures: Figures) {
   const panels = curves.map(({ lingerMs, rates }) => ({
     lingerMs,
     points: rates.map((rate) => ({
@@ -94,7 +99,7 @@ export function render(figures) {
       p99: sustained(figures, { lingerMs, rate }, 'p99'),
     })),
   }));
-  const tableOf = (percentile: string) =>
+  const tableOf = (percentile: Percentile) =>
     table(
       ['`linger.ms`', 'records/s', `${kafka}: ${percentile}, ms`, `${milena}: ${percentile}, ms`, 'ahead'],
       panels.flatMap(({ lingerMs, points }) =>

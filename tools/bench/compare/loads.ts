@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Kafka, logLevel } from 'kafkajs';
 import { recordClient } from '../../conformance/harness/prerequisites.ts';
 import { run } from '../../conformance/harness/process.ts';
-import type { Peer } from './peers.ts';
+import type { Peer, StartPeer } from './peers.ts';
 import { note } from './rounds.ts';
 import type { Figures } from './workloads.ts';
 
@@ -14,6 +14,16 @@ const oneByOne = ['linger.ms=0', 'batch.num.messages=1'];
 const idleSeconds = 5;
 const removalMs = 300;
 const withinMs = 150_000;
+/** The output of client.c. All times are microseconds; only a producer has the percentiles of its latency, and only a consumer `bytes`. */
+export interface ClientFigures {
+  records: number;
+  bytes: number;
+  us: number;
+  p50: number;
+  p99: number;
+  p999: number;
+}
+
 /** Number of topics created for workloads so far. */
 let topics = 0;
 
@@ -23,13 +33,17 @@ let topics = 0;
 async function client(peer: Peer, ...args: string[]) {
   const before = peer.cpuSeconds;
   const { stdout } = await run(recordClient(), [...args, ...peer.clientKeys], { timeoutMs: withinMs });
-  const figures = JSON.parse(stdout);
+  const figures: ClientFigures = JSON.parse(stdout);
   const count = Number(args[4]);
   if (figures.records < count) throw new Error(`${peer.name}: ${figures.records} of ${count} records came through`);
   return { ...figures, seconds: figures.us / 1e6, cpu: peer.cpuSeconds - before };
 }
 
-export async function produce(peer: Peer, topic: string, { size = kib, count, set = [] as string[] }) {
+export async function produce(
+  peer: Peer,
+  topic: string,
+  { size = kib, count, set = [] }: { size?: number; count: number; set?: readonly string[] },
+) {
   const acks = `acks=${peer.pids.length > 1 ? 'all' : '1'}`;
   return client(peer, 'produce', peer.bootstrap, topic, `${size}`, `${count}`, acks, ...set);
 }
@@ -37,14 +51,18 @@ export async function produce(peer: Peer, topic: string, { size = kib, count, se
 /** A large queue: with a full one the consumer stops fetching for a second, which would count against the broker. */
 export const roomyQueue = ['queued.min.messages=10000000', 'queued.max.messages.kbytes=2000000'];
 
-export const consume = (peer, topic: string, count: number) =>
+export const consume = (peer: Peer, topic: string, count: number) =>
   client(peer, 'consume', peer.bootstrap, topic, `${partitions}`, `${count}`, ...roomyQueue);
 
 /**
  * Runs `load` on a topic of its own, then deletes the topic so that the next workload reuses the same memory pages. In
  * a virtual machine, the first access to a page costs several times as much.
  */
-export async function withTopic(peer, config, load) {
+export async function withTopic<Result>(
+  peer: Peer,
+  config: Record<string, string>,
+  load: (topic: string) => Promise<Result>,
+) {
   const topic = `load-${(topics += 1)}`;
   const admin = new Kafka({ brokers: peer.bootstrap.split(','), logLevel: logLevel.NOTHING }).admin();
   await admin.connect();
@@ -62,26 +80,28 @@ export async function withTopic(peer, config, load) {
   }
 }
 
-const rates = (name: string, { seconds, cpu }, bytes: number) => ({
+const rates = (name: string, { seconds, cpu }: { seconds: number; cpu: number }, bytes: number) => ({
   [`${name}, MB/s`]: bytes / 1e6 / seconds,
   [`${name}, CPU s/GB`]: cpu / (bytes / 1e9),
 });
 
 /** Wraps a function that starts a cluster, so that it notes the time until the first record is acknowledged. */
-export const timingStart = (start, figures: Figures) => async (nodes, set) => {
-  const began = performance.now();
-  const peer = await start(nodes, set);
-  await produce(peer, 'first', { count: 1 }).catch(async (error) => {
-    await peer.stop();
-    throw error;
-  });
-  const name = `time from empty disk to first record, ${nodes} ${nodes > 1 ? 'nodes' : 'node'}, s`;
-  note(figures, peer, { [name]: (performance.now() - began) / 1e3 });
-  return peer;
-};
+export const timingStart =
+  (start: StartPeer, figures: Figures): StartPeer =>
+  async (nodes, set) => {
+    const began = performance.now();
+    const peer = await start(nodes, set);
+    await produce(peer, 'first', { count: 1 }).catch(async (error: Error) => {
+      await peer.stop();
+      throw error;
+    });
+    const name = `time from empty disk to first record, ${nodes} ${nodes > 1 ? 'nodes' : 'node'}, s`;
+    note(figures, peer, { [name]: (performance.now() - began) / 1e3 });
+    return peer;
+  };
 
 /** Records of 1 KiB written and read again, then requests with one small record each. */
-export const single = (peer) =>
+export const single = (peer: Peer) =>
   withTopic(peer, {}, async (topic) => {
     const count = 500_000;
     const few = 30_000;
@@ -97,7 +117,7 @@ export const single = (peer) =>
   });
 
 /** Produce requests that are acknowledged only after fsync. */
-export const synced = (peer) =>
+export const synced = (peer: Peer) =>
   withTopic(peer, { 'flush.messages': '1' }, async (topic) => {
     const count = 4_000;
     const { seconds } = await produce(peer, topic, { count, set: [...oneByOne, 'sticky.partitioning.linger.ms=0'] });
@@ -105,7 +125,7 @@ export const synced = (peer) =>
   });
 
 /** Records of 1 KiB to three replicas. */
-export const replicated = (peer) =>
+export const replicated = (peer: Peer) =>
   withTopic(peer, {}, async (topic) => {
     const count = 250_000;
     const written = await produce(peer, topic, { count, set: ['linger.ms=5'] });
@@ -128,7 +148,7 @@ export async function acknowledged(peer: Peer, topic: string) {
 }
 
 /** Resource usage of an idle cluster. */
-export async function idle(peer) {
+export async function idle(peer: Peer) {
   const before = peer.cpuSeconds;
   await delay(idleSeconds * 1e3);
   return {

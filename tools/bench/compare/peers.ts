@@ -23,8 +23,27 @@ export const settings = (nodes: number) => ({
   'log.initial.task.delay.ms': '100',
 });
 
+type Settings = NonNullable<NonNullable<Parameters<typeof startCombinedNodes>[0]>['set']>;
+
+/** Starts a cluster. `set` is its settings, or a function that returns them for the properties of a node. */
+export type StartPeer = (nodes: number, set?: Settings) => Promise<Peer>;
+
+interface PeerOptions {
+  bootstrap: string;
+  pids: number[];
+  logDirs?: string[];
+  stop?: () => Promise<unknown>;
+  clientKeys?: string[];
+}
+
 /** A cluster under measurement. */
 export class Peer {
+  readonly name: string;
+  readonly bootstrap: string;
+  readonly pids: number[];
+  readonly logDirs: string[];
+  readonly stop: () => Promise<unknown>;
+  readonly clientKeys: string[];
   /** Connection settings for the Java client, where they differ from plaintext at `bootstrap`. */
   java: { address: string; keys: string[]; file: string } | undefined;
 
@@ -32,10 +51,7 @@ export class Peer {
    * `clientKeys` are additional librdkafka settings for every workload, as `key=value`.
    * `pids` and `logDirs` are in the order of the node IDs.
    */
-  constructor(
-    name: string,
-    { bootstrap, pids, logDirs = [] as string[], stop = async () => {}, clientKeys = [] as string[] },
-  ) {
+  constructor(name: string, { bootstrap, pids, logDirs = [], stop = async () => {}, clientKeys = [] }: PeerOptions) {
     this.name = name;
     this.bootstrap = bootstrap;
     this.pids = pids;
@@ -56,7 +72,7 @@ export class Peer {
 }
 
 /** @param set Settings, or a function that returns them for the properties of a node. */
-export async function startKafka(nodes: number, set: any = settings(nodes)) {
+export async function startKafka(nodes: number, set: Settings = settings(nodes)) {
   const kafka = await startApacheKafka({ nodes, javaOptions: asShipped, set });
   const pids = kafka.nodes.map(({ pid }) => pid);
   const logDirs = kafka.nodes.map(({ data }) => data);
@@ -67,7 +83,11 @@ export async function startKafka(nodes: number, set: any = settings(nodes)) {
  * @param set As for `startKafka`.
  * @param options Further options of `startCombinedNodes`.
  */
-export async function startMilena(nodes: number, set: any = settings(nodes), options: object = {}) {
+export async function startMilena(
+  nodes: number,
+  set: Settings = settings(nodes),
+  options: Parameters<typeof startCombinedNodes>[0] = {},
+) {
   const cluster = await startCombinedNodes({ count: nodes, set, ...options });
   const pids = cluster.ids('broker').map((id) => cluster.pid('broker', id));
   const logDirs = cluster.ids('broker').map((id) => join(cluster.data, `node-${id}`, 'data'));
@@ -75,7 +95,12 @@ export async function startMilena(nodes: number, set: any = settings(nodes), opt
 }
 
 /** Starts one cluster with each function of `starts`, passes the clusters to `use`, and stops them afterwards. */
-export async function withPeers(starts, nodes: number, set, use) {
+export async function withPeers<Result>(
+  starts: readonly StartPeer[],
+  nodes: number,
+  set: Settings,
+  use: (peers: Peer[]) => Promise<Result>,
+) {
   const peers = [];
   try {
     for (const start of starts) peers.push(await start(nodes, set));

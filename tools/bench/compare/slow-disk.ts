@@ -11,7 +11,7 @@ import {
   slowDiskUnsupported,
 } from '../../conformance/harness/slow-disk.ts';
 import { consume, produce } from './loads.ts';
-import { settings, withPeers } from './peers.ts';
+import { settings, withPeers, type Peer } from './peers.ts';
 import { runRounds } from './rounds.ts';
 import { kafka, milena } from './tables.ts';
 import type { Context } from './workloads.ts';
@@ -21,7 +21,7 @@ const diskBytesPerSecond = 60e6;
 const old = { size: 1024, count: 320_000 };
 const measured = { rate: 500, seconds: 4 };
 const consumerLeadMs = 300;
-const warmUpSeconds = { [kafka]: 30, [milena]: 10 };
+const warmUpSeconds: Record<string, number> = { [kafka]: 30, [milena]: 10 };
 
 export const title = 'A consumer reads from a slow disk';
 
@@ -34,16 +34,16 @@ export const highlights = [`${besideConsumer}, p99 ms`];
 
 export const unsupported = slowDiskUnsupported;
 
-const producePaced = (peer, { rate, seconds }) =>
+const producePaced = (peer: Peer, { rate, seconds }: typeof measured) =>
   produce(peer, 'small', {
     size: 100,
     count: rate * seconds,
     set: ['linger.ms=0', 'socket.nagle.disable=true', `rate=${rate}`],
   });
 
-async function round(peer) {
-  const [pid] = peer.pids;
-  const [logDir] = peer.logDirs;
+async function round(peer: Peer) {
+  const pid = peer.pids[0]!;
+  const logDir = peer.logDirs[0]!;
   const files = readdirSync(logDir, { recursive: true, encoding: 'utf8' }).filter((name) => /^old-\d+\//.test(name));
   await dropFromPageCache(files.map((name) => join(logDir, name)));
   const disk = limitReads(threadsOf(pid), diskBytesPerSecond);
@@ -71,7 +71,7 @@ export const measure = ({ starts, rounds, figures }: Context) =>
   withPeers(starts, 1, settings(1), async (peers) => {
     for (const peer of peers) {
       await produce(peer, 'old', { ...old, set: ['linger.ms=5'] });
-      await producePaced(peer, { rate: 2_000, seconds: warmUpSeconds[peer.name] });
+      await producePaced(peer, { rate: 2_000, seconds: warmUpSeconds[peer.name]! });
     }
     await runRounds(peers, round, 1, {});
     await runRounds(peers, round, rounds, figures);

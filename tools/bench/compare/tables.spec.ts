@@ -2,11 +2,11 @@ import { kafka, milena, verdict } from './tables.ts';
 
 /** The machine is more than twice as slow in some rounds as in others, so the ranges of the two sides overlap. */
 const noisy = [1, 2.4, 1.1, 1.9, 1, 2.2, 1.3, 1, 1.6];
-const byRatios = (ratios) => ({
+const byRatios = (ratios: number[]) => ({
   [kafka]: noisy.slice(0, ratios.length),
-  [milena]: ratios.map((ratio, round) => noisy[round] * ratio),
+  [milena]: ratios.map((ratio, round) => noisy[round]! * ratio),
 });
-const rounds = (count: number, ratio: number) => Array(count).fill(ratio);
+const rounds = (count: number, ratio: number) => Array<number>(count).fill(ratio);
 
 describe('verdict', () => {
   it.each([

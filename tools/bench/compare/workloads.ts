@@ -1,5 +1,6 @@
 // The workloads of `npm run bench -- compare`. Each workload is a module in this directory.
-import type { Peer } from './peers.ts';
+import type { Peer, StartPeer } from './peers.ts';
+import type { Measured } from './rounds.ts';
 
 /** Module names, in the order of the sections of docs/reference/performance.md. */
 export const workloadNames = [
@@ -17,14 +18,17 @@ export const workloadNames = [
  * One value per round, by row name and cluster name. A row whose name ends in `MB/s` or `1/s` is better when
  * higher, any other when lower.
  */
-export type Figures = Record<string, Record<string, number[]>>;
+export type Figures = Record<string, ByPeer>;
+
+/** One value per round, by cluster name. */
+export type ByPeer = Record<string, number[]>;
 export interface Context {
   /** Start the clusters to compare. */
-  starts: ((nodes: number, set?: any) => Promise<Peer>)[];
+  starts: StartPeer[];
   /** Measured rounds for each cluster. */
   rounds: number;
   /** Repeats a load until the clusters have reached full speed. */
-  warmUp: (peers: Peer[], load: (peer: any) => Promise<unknown>) => Promise<void>;
+  warmUp: (peers: Peer[], load: (peer: Peer) => Promise<Measured>) => Promise<void>;
   /** The workload adds its results here. */
   figures: Figures;
   /** Reports progress. */

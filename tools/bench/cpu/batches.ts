@@ -1,7 +1,14 @@
 // The record batches of a workload: keyed JSON records, the same in every run.
 import { seededRandom, type SeededRandom } from '../../conformance/harness/seeded-random.ts';
-import { BATCH_FIELD, computeBatchCrc, createNodeCompressor, NATIVE_CODECS, recordBatch } from './product-code.ts';
-import type { Workload } from './workloads.ts';
+import {
+  BATCH_FIELD,
+  computeBatchCrc,
+  createNodeCompressor,
+  model,
+  NATIVE_CODECS,
+  recordBatch,
+} from './product-code.ts';
+import type { BatchShape } from './workloads.ts';
 
 const DISTINCT_BATCHES = 16;
 
@@ -19,7 +26,7 @@ function event(random: SeededRandom, user: string) {
   };
 }
 
-function record(random, events: number) {
+function record(random: SeededRandom, events: number) {
   const user = `user-${100_000 + random.below(900_000)}`;
   const value = JSON.stringify(Array.from({ length: events }, () => event(random, user)));
   return { key: Buffer.from(user), value: Buffer.from(value) };
@@ -30,7 +37,7 @@ export async function encodeBatches({
   compression,
   recordsPerBatch,
   eventsPerRecord,
-}: Workload): Promise<{ batches: Buffer[]; valueBytes: number }> {
+}: BatchShape): Promise<{ batches: Buffer[]; valueBytes: number }> {
   const random = seededRandom(1);
   const compressor = createNodeCompressor(NATIVE_CODECS);
   const batches = [];
@@ -38,15 +45,33 @@ export async function encodeBatches({
   while (batches.length < DISTINCT_BATCHES) {
     const records = Array.from({ length: recordsPerBatch }, () => record(random, eventsPerRecord));
     for (const { value } of records) valueBytes += value.length;
-    const plain = recordBatch.encodeBatch({ baseOffset: 0, partitionLeaderEpoch: -1, timestamp: 0, records });
-    const compress = () => compressor.compress(compression, plain.subarray(recordBatch.BATCH_HEADER_BYTES));
-    batches.push(compression === 'none' ? plain : recordBatch.replaceRecords(plain, compression, await compress()));
+    const plain = recordBatch.encodeBatch({
+      baseOffset: model.ZERO_OFFSET,
+      partitionLeaderEpoch: -1,
+      timestamp: model.timestampMs(0),
+      records,
+    });
+    const compress = (codec: Exclude<typeof compression, 'none'>) =>
+      compressor.compress(codec, plain.subarray(recordBatch.BATCH_HEADER_BYTES));
+    batches.push(
+      compression === 'none' ? plain : recordBatch.replaceRecords(plain, compression, await compress(compression)),
+    );
   }
   return { batches, valueBytes: valueBytes / DISTINCT_BATCHES };
 }
 
+export interface ProducerIdentity {
+  producerId: number;
+  producerEpoch: number;
+}
+
 /** Sets, in place, the header fields that an idempotent producer cannot repeat, and the CRC. */
-export function stampForSending(batch, { producerId, producerEpoch }, sequence: number, timestampMs: number) {
+export function stampForSending(
+  batch: Buffer,
+  { producerId, producerEpoch }: ProducerIdentity,
+  sequence: number,
+  timestampMs: number,
+) {
   batch.writeBigInt64BE(BigInt(timestampMs), BATCH_FIELD.baseTimestamp);
   batch.writeBigInt64BE(BigInt(timestampMs), BATCH_FIELD.maxTimestamp);
   batch.writeBigInt64BE(BigInt(producerId), BATCH_FIELD.producerId);

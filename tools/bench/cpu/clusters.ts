@@ -6,10 +6,11 @@ import type { Note } from '../../conformance/harness/case-context.ts';
 import { milena, root } from '../../conformance/harness/cluster.ts';
 import { run } from '../../conformance/harness/process.ts';
 import { reservePort, withListener } from '../../conformance/harness/properties.ts';
-import { BUILD_WITHIN_MS, resolveRevision, withExportOf } from '../../conformance/harness/revisions.ts';
+import { BUILD_WITHIN_MS, resolveRevision, scriptIn, withExportOf } from '../../conformance/harness/revisions.ts';
+import type { SecurityDirectory } from '../../conformance/harness/secured/security-directory.ts';
 import { settings, startKafka, startMilena } from '../compare/peers.ts';
 import * as names from '../compare/tables.ts';
-import { openConnection } from './connection.ts';
+import { openConnection, type Endpoint, type Connection } from './connection.ts';
 import { PROFILER_OPTION } from './profile.ts';
 import type { Workload } from './workloads.ts';
 
@@ -37,19 +38,21 @@ export async function builtRevision(revision: string, print: Note): Promise<Side
   if (!existsSync(home)) {
     print(`building ${commit} in ${home}`);
     await withExportOf(commit, async (tree) => {
-      const args = ['tools/runtime/exec.mjs', 'tools/build/bundle.ts', 'apps/milena'];
+      const args = ['tools/runtime/exec.mjs', scriptIn(tree, 'tools/build/bundle'), 'apps/milena'];
       await run(process.execPath, args, { cwd: tree, timeoutMs: BUILD_WITHIN_MS });
       mkdirSync(dirname(home), { recursive: true });
       renameSync(tree, home);
     });
   }
-  const { runtimeNode } = await import(pathToFileURL(join(home, 'tools', 'runtime', 'bootstrap.mjs')).href);
+  const { runtimeNode }: { runtimeNode: () => string } = await import(
+    pathToFileURL(join(home, 'tools', 'runtime', 'bootstrap.mjs')).href
+  );
   return { name: commit, command: [runtimeNode(), join(home, 'dist', 'apps', 'milena', 'main.js')] };
 }
 
 /** Returns a client of the broker at `bootstrap`, with TLS if `ca` is given. */
-export function createClient(bootstrap, ca) {
-  const connections = [];
+export function createClient(bootstrap: Endpoint, ca?: Buffer) {
+  const connections: Connection[] = [];
   return {
     async connect(endpoint = bootstrap) {
       const connection = await openConnection({ ...endpoint, ca });
@@ -60,25 +63,27 @@ export function createClient(bootstrap, ca) {
   };
 }
 
+type NodeKeys = Parameters<typeof withListener>[0];
+
 /** The keys that give a node a TLS listener for clients at `address`, and TLS between nodes. */
-function tlsKeys(side: Side, keys, address: string) {
+function tlsKeys(side: Side, keys: NodeKeys, address: string) {
   if (side.command === undefined)
     return { ...withListener(keys, { name: 'SSL', protocol: 'SSL', address }), 'inter.broker.listener.name': 'SSL' };
   const map = { 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,INTERNAL:SSL,CONTROLLER:SSL' };
-  const isBroker = keys['process.roles'].includes('broker');
+  const isBroker = keys['process.roles']!.includes('broker');
   return isBroker ? withListener({ ...keys, ...map }, { name: 'SSL', protocol: 'SSL', address }) : map;
 }
 
 /** Starts the cluster that a workload needs. `security` is a result of `makeSecurityDirectory`. */
-export async function startClusterFor(side: Side, { setup, brokers }: Workload, security) {
-  const tlsPorts = [];
+export async function startClusterFor(side: Side, { setup, brokers }: Workload, security: SecurityDirectory) {
+  const tlsPorts: number[] = [];
   while (tlsPorts.length < brokers) tlsPorts.push(await reservePort());
-  const set = (keys) => ({
+  const set = (keys: NodeKeys) => ({
     ...settings(Math.min(3, brokers)),
     // The warm-up saturates two cores with twelve brokers, and a broker that is fenced early would end the run.
     ...(setup === 'three machines' ? { 'broker.fast.fencing.timeout.ms': '8000' } : {}),
     ...security.stores,
-    ...tlsKeys(side, keys, `${host}:${tlsPorts[keys['node.id'] - 1]}`),
+    ...tlsKeys(side, keys, `${host}:${tlsPorts[Number(keys['node.id']) - 1]}`),
   });
   const peer = await (side.command === undefined
     ? startKafka(brokers, set)
@@ -86,15 +91,15 @@ export async function startClusterFor(side: Side, { setup, brokers }: Workload, 
         command: side.command.toSpliced(1, 0, PROFILER_OPTION),
         ...(setup === 'three machines' ? { roles: ['broker'] } : {}),
       }));
-  const plainPort = Number(peer.bootstrap.split(',')[0].split(':')[1]);
-  const clients = [];
+  const plainPort = Number(peer.bootstrap.split(',')[0]!.split(':')[1]);
+  const clients: Client[] = [];
   return {
     pids: peer.pids,
     /** Returns a new client of the plaintext or the TLS listener. */
-    client({ tls }) {
+    client({ tls }: { tls: boolean }) {
       const ca = tls ? readFileSync(security.file('ca.crt')) : undefined;
-      clients.push(createClient({ host, port: tls ? tlsPorts[0] : plainPort }, ca));
-      return clients.at(-1);
+      clients.push(createClient({ host, port: tls ? tlsPorts[0]! : plainPort }, ca));
+      return clients.at(-1)!;
     },
     stop() {
       for (const client of clients) client.closeConnections();

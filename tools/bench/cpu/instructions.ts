@@ -21,7 +21,7 @@ export async function canCountInstructions() {
 }
 
 /** Starts counting, and returns a function that stops and resolves to the count. That function throws without a count. */
-export async function countInstructions(pids) {
+export async function countInstructions(pids: readonly number[]) {
   // perf starts the command when its counters are ready, and stops them when the command ends.
   const perf = spawn('perf', [...PERF_STAT, '--pid', pids.join(), '--', 'sh', '-c', 'echo; exec cat']);
   const output = text(perf.stderr);

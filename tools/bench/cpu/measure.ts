@@ -7,12 +7,12 @@ import type { Note } from '../../conformance/harness/case-context.ts';
 import { logsOfLatestClusters } from '../../conformance/harness/cluster.ts';
 import { withDetails } from '../../conformance/harness/process.ts';
 import { makeSecurityDirectory } from '../../conformance/harness/secured/security-directory.ts';
-import { note } from '../compare/rounds.ts';
+import { note, type Measured } from '../compare/rounds.ts';
 import type { Figures } from '../compare/workloads.ts';
 import { apacheKafka, startClusterFor, type Side } from './clusters.ts';
 import { canCountInstructions, countInstructions } from './instructions.ts';
 import { profileDuring, topFunctions } from './profile.ts';
-import { createReplay } from './replay.ts';
+import { createReplay, type Replay } from './replay.ts';
 import { sampleThreads, timesBetween } from './thread-times.ts';
 import type { Workload } from './workloads.ts';
 
@@ -31,8 +31,16 @@ export interface Options {
   rounds: number;
   /** For each of Kafka's clusters. */
   kafkaWarmUpSeconds: number;
-  profileDirectory?: string;
+  profileDirectory?: string | undefined;
   print: (line: string) => void;
+}
+
+/** A workload on one side's cluster. */
+interface Subject {
+  workload: Workload;
+  side: Side;
+  pids: number[];
+  replay: Replay;
 }
 
 /** In a virtual machine, the first use of a page costs several times as much. The broker gets the pages freed here. */
@@ -43,7 +51,7 @@ export function touchPageCache(bytes: number) {
   rmSync(file, { force: true });
 }
 
-async function measureRound({ workload, pids, replay }, hasCounters: boolean) {
+async function measureRound({ workload, pids, replay }: Subject, hasCounters: boolean) {
   const round = await replay.prepare();
   touchPageCache(replay.storedBytes);
   const stopCounting = hasCounters ? await countInstructions(pids) : undefined;
@@ -52,9 +60,9 @@ async function measureRound({ workload, pids, replay }, hasCounters: boolean) {
   await round();
   const seconds = (performance.now() - startMs) / 1000;
   await delay(SETTLE_MS);
-  const figures = { total: 0, rate: replay.valueBytes / 1e6 / seconds / workload.brokers };
+  const figures: Measured = { total: 0, rate: replay.valueBytes / 1e6 / seconds / workload.brokers };
   for (const [index, pid] of pids.entries()) {
-    for (const [kind, used] of Object.entries(timesBetween(before[index], sampleThreads(pid))))
+    for (const [kind, used] of Object.entries({ ...timesBetween(before[index]!, sampleThreads(pid)) }))
       for (const key of [kind, 'total']) figures[key] = (figures[key] ?? 0) + used / (replay.valueBytes / 1e9);
   }
   const counted = stopCounting && { instructions: (await stopCounting()) / replay.valueBytes };
@@ -62,20 +70,22 @@ async function measureRound({ workload, pids, replay }, hasCounters: boolean) {
   return { ...figures, ...counted };
 }
 
-async function replayEach(subjects, options) {
+async function replayEach(subjects: Subject[], options?: { isWarmUp: boolean }) {
   for (const { replay } of subjects) await (await replay.prepare(options))();
 }
 
 /** Profiles the first broker in rounds of their own, because the profiler costs CPU time. */
-async function writeProfile(subject: string, directory: string, print: Note) {
-  const profile = await profileDuring(subject.pids[0], () => replayEach(Array(PROFILED_ROUNDS).fill(subject)));
+async function writeProfile(subject: Subject, directory: string, print: Note) {
+  const profile = await profileDuring(subject.pids[0]!, () =>
+    replayEach(Array<Subject>(PROFILED_ROUNDS).fill(subject)),
+  );
   const file = join(directory, `${subject.workload.name}-${subject.side.name}.cpuprofile`);
   mkdirSync(directory, { recursive: true });
   writeFileSync(file, JSON.stringify(profile));
   for (const line of [file, ...topFunctions(profile, PROFILED_FUNCTIONS)]) print(line);
 }
 
-async function warmUp(subjects, kafkaSeconds: number, print: Note) {
+async function warmUp(subjects: Subject[], kafkaSeconds: number, print: Note) {
   const ofKafka = subjects.filter(({ side }) => side === apacheKafka);
   if (ofKafka.length > 0) {
     print(`warming up ${apacheKafka.name} for ${kafkaSeconds} s`);
@@ -90,8 +100,7 @@ async function warmUp(subjects, kafkaSeconds: number, print: Note) {
   }
 }
 
-/** @param subjects A subject is a workload on one side's cluster. */
-async function measureSubjects(subjects: any[], { rounds, kafkaWarmUpSeconds, profileDirectory, print }: Options) {
+async function measureSubjects(subjects: Subject[], { rounds, kafkaWarmUpSeconds, profileDirectory, print }: Options) {
   await warmUp(subjects, kafkaWarmUpSeconds, print);
   const hasCounters = await canCountInstructions();
   const results: Results = {};
@@ -112,7 +121,7 @@ async function measureSubjects(subjects: any[], { rounds, kafkaWarmUpSeconds, pr
  */
 export async function measureSetup(workloads: Workload[], options: Options) {
   const security = await makeSecurityDirectory();
-  const clusters = new Map();
+  const clusters = new Map<string, Awaited<ReturnType<typeof startClusterFor>>>();
   try {
     const subjects = [];
     for (const workload of workloads) {
@@ -120,13 +129,13 @@ export async function measureSetup(workloads: Workload[], options: Options) {
         if (side === apacheKafka && workload.setup === 'three machines') continue;
         const key = `${side.name} ${workload.brokers}`;
         if (!clusters.has(key)) clusters.set(key, await startClusterFor(side, workload, security));
-        const { pids, client } = clusters.get(key);
+        const { pids, client } = clusters.get(key)!;
         subjects.push({ workload, side, pids, replay: await createReplay(client(workload), workload) });
       }
     }
     return await measureSubjects(subjects, options);
   } catch (error) {
-    throw withDetails(error, logsOfLatestClusters().join('\n'));
+    throw error instanceof Error ? withDetails(error, logsOfLatestClusters().join('\n')) : error;
   } finally {
     await Promise.all([...clusters.values()].map((cluster) => cluster.stop()));
     security.remove();

@@ -1,6 +1,6 @@
 // The section of docs/reference/performance.md with the stored results of `npm run bench -- cpu`.
 import { median } from '../../conformance/harness/process.ts';
-import type { Section } from '../compare/performance-page.ts';
+import type { Section, Conditions } from '../compare/performance-page.ts';
 import { cell, kafka, milena, shown, table, verdictCell } from '../compare/tables.ts';
 import type { Results } from './measure.ts';
 import { pairedRatios } from './regression.ts';
@@ -16,42 +16,39 @@ Values are **CPU seconds per GB of uncompressed record values**, summed over all
 
 const ofSetup = (...setups: string[]) => WORKLOADS.filter(({ setup }) => setups.includes(setup));
 const compared = ofSetup('one node', 'three nodes');
-const rowName = ({ title }) => `${title}, CPU s/GB`;
-const share = (parts, totals) => `${Math.round(100 * median(pairedRatios(parts, totals)))} %`;
+const rowName = ({ title }: Workload) => `${title}, CPU s/GB`;
+const share = (parts: number[], totals: number[]) => `${Math.round(100 * median(pairedRatios(parts, totals)))} %`;
 
 function againstKafka(workloads: Workload[], results: Results) {
   const rows = workloads.map(({ name, title }) => {
-    const { total, compiler } = results[name];
-    const ratios = pairedRatios(total[milena], total[kafka]);
-    const compiling = share(compiler[kafka], total[kafka]);
-    return [title, cell(total[kafka]), cell(total[milena]), spread(ratios), verdictCell(title, total), compiling];
+    const { total, compiler } = results[name]!;
+    const ratios = pairedRatios(total![milena]!, total![kafka]!);
+    const compiling = share(compiler![kafka]!, total![kafka]!);
+    return [title, cell(total![kafka]!), cell(total![milena]!), spread(ratios), verdictCell(title, total!), compiling];
   });
   return table(['workload', kafka, milena, 'Milena / Kafka', 'ahead', "Kafka's JIT"], rows);
 }
 
 function severalBrokers(results: Results) {
-  const [few, many] = ofSetup('three machines').map((workload) => ({ ...workload, ...results[workload.name] }));
-  const ratio = (key: string) => spread(pairedRatios(many[key][milena], few[key][milena]));
-  const row = (label: string, key: string, last: string) => [
-    label,
-    cell(few[key][milena]),
-    cell(many[key][milena]),
-    last,
-  ];
-  const isSustained = median(many.rate[milena]) >= SUSTAINED_SHARE_MIN * median(few.rate[milena]);
+  const [few, many] = ofSetup('three machines');
+  const ofFew = (key: string) => results[few!.name]![key]![milena]!;
+  const ofMany = (key: string) => results[many!.name]![key]![milena]!;
+  const ratio = (key: string) => spread(pairedRatios(ofMany(key), ofFew(key)));
+  const row = (label: string, key: string, last: string) => [label, cell(ofFew(key)), cell(ofMany(key)), last];
+  const isSustained = median(ofMany('rate')) >= SUSTAINED_SHARE_MIN * median(ofFew('rate'));
   const rows = [
     row('all threads, CPU s/GB', 'total', ratio('total')),
     row('main threads, CPU s/GB', 'main', ratio('main')),
     row('produced to each broker, MB/s', 'rate', isSustained ? '' : '**not sustained: the ratios are too low**'),
   ];
-  return table(['measurement', few.title, many.title, 'twelve / three'], rows);
+  return table(['measurement', few!.title, many!.title, 'twelve / three'], rows);
 }
 
 function ceilings(results: Results) {
   const rows = compared.map(({ name, title }) => {
-    const { main, total } = results[name];
-    const megabytesPerSecond = Number((1000 / median(main[milena])).toPrecision(2));
-    return [title, cell(main[milena]), share(main[milena], total[milena]), shown(megabytesPerSecond)];
+    const { main, total } = results[name]!;
+    const megabytesPerSecond = Number((1000 / median(main![milena]!)).toPrecision(2));
+    return [title, cell(main![milena]!), share(main![milena]!, total![milena]!), shown(megabytesPerSecond)];
   });
   return table(['workload', 'main thread, CPU s/GB', 'share of all threads', 'derived ceiling, MB/s'], rows);
 }
@@ -81,9 +78,9 @@ ${severalBrokers(results)}
 ${ceilings(results)}`;
 
 /** @param stored The contents of results/cpu.json. */
-export function cpuSection({ workloads, ...conditions }: { workloads: Results }): Section {
+export function cpuSection({ workloads, ...conditions }: Conditions & { workloads: Results }): Section {
   const highlighted = ['one-record', 'lz4-tls', 'many-partitions', 'catch-up-small', 'replicated-lz4'];
-  const figures = Object.fromEntries(compared.map((each) => [rowName(each), workloads[each.name].total]));
+  const figures = Object.fromEntries(compared.map((each) => [rowName(each), workloads[each.name]!.total!]));
   return {
     command: 'cpu --kafka',
     workload: {

@@ -1,15 +1,32 @@
 // An idempotent producer's traffic to one broker: a cycle of requests that are encoded once.
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from '../../conformance/harness/process.ts';
-import { stampForSending } from './batches.ts';
+import { stampForSending, type ProducerIdentity } from './batches.ts';
 import { encodeRequest } from './connection.ts';
+import type { LedPartitions } from './consumer.ts';
 import { protocol } from './product-code.ts';
+import type { ResponseOf } from '@milena/kafka-protocol';
+import type { BatchShape } from './workloads.ts';
 
 /** The limit of an idempotent producer, and the Java producer's default. */
 const IN_FLIGHT_MAX = 5;
 
+interface ProducerOptions extends LedPartitions {
+  identity: ProducerIdentity;
+  batches: Buffer[];
+  workload: BatchShape;
+  endOffsets: number[];
+}
+
+export interface ProduceOptions {
+  passes: number;
+  ageMs?: number;
+  intervalMs?: number;
+  phase?: number;
+}
+
 /** Encodes a Produce request. `parts` has a view of each partition's batch within the frame. */
-function encodeProduce(topicId, partitionData) {
+function encodeProduce(topicId: string, partitionData: { index: number; records: Buffer }[]) {
   const topicData = [{ topicId, partitionData }];
   const frame = encodeRequest(protocol.produce, { acks: -1, timeoutMs: 30_000, topicData });
   let end = 0;
@@ -22,12 +39,17 @@ function encodeProduce(topicId, partitionData) {
 }
 
 /** Whole passes over the partitions, with enough requests that none is stamped again while it is in flight. */
-function encodeCycle({ topicId, partitions, batches, batchesPerRequest }) {
+function encodeCycle({
+  topicId,
+  partitions,
+  batches,
+  batchesPerRequest,
+}: Pick<ProducerOptions, 'topicId' | 'partitions' | 'batches'> & { batchesPerRequest: number }) {
   const cycle = [];
   for (let used = 0; cycle.length < IN_FLIGHT_MAX;) {
     for (let first = 0; first < partitions.length; first += batchesPerRequest) {
       const indexes = partitions.slice(first, first + batchesPerRequest);
-      const partitionData = indexes.map((index) => ({ index, records: batches[(used += 1) % batches.length] }));
+      const partitionData = indexes.map((index) => ({ index, records: batches[(used += 1) % batches.length]! }));
       cycle.push(encodeProduce(topicId, partitionData));
     }
   }
@@ -38,22 +60,31 @@ function encodeCycle({ topicId, partitions, batches, batchesPerRequest }) {
  * `identity` is a response to InitProducerId. `endOffsets` is shared by the producers of a topic, which raise the entry
  * of a partition to the end of each acknowledged batch.
  */
-export function createProducer({ connection, identity, topicId, partitions, batches, workload, endOffsets }) {
+export function createProducer({
+  connection,
+  identity,
+  topicId,
+  partitions,
+  batches,
+  workload,
+  endOffsets,
+}: ProducerOptions) {
   const { recordsPerBatch, batchesPerRequest } = workload;
   const cycle = encodeCycle({ topicId, partitions, batches, batchesPerRequest });
   const requestsPerPass = partitions.length / batchesPerRequest;
   let sent = 0;
 
-  function check({ responses: [{ partitionResponses }] }) {
+  function check({ responses }: ResponseOf<typeof protocol.produce>) {
+    const { partitionResponses } = responses[0]!;
     expect(partitionResponses.length === batchesPerRequest, 'a Produce response lacks partitions');
     for (const { index, errorCode, errorMessage, baseOffset } of partitionResponses) {
       if (errorCode !== 0) throw new Error(`Produce to partition ${index}: error code ${errorCode}: ${errorMessage}`);
-      endOffsets[index] = Math.max(endOffsets[index], baseOffset + recordsPerBatch);
+      endOffsets[index] = Math.max(endOffsets[index]!, baseOffset + recordsPerBatch);
     }
   }
 
   function sendNext(timestampMs: number) {
-    const { frame, parts } = cycle[sent % cycle.length];
+    const { frame, parts } = cycle[sent % cycle.length]!;
     const sequence = Math.floor(sent / requestsPerPass) * recordsPerBatch;
     sent += 1;
     for (const { batch } of parts) stampForSending(batch, identity, sequence, timestampMs);
@@ -64,7 +95,7 @@ export function createProducer({ connection, identity, topicId, partitions, batc
    * Writes `passes` batches to each partition, with timestamps `ageMs` in the past. With `intervalMs`, request `n` is due
    * `n + phase` intervals from now.
    */
-  return async function produce({ passes, ageMs = 0, intervalMs = 0, phase = 0 }) {
+  return async function produce({ passes, ageMs = 0, intervalMs = 0, phase = 0 }: ProduceOptions) {
     const startMs = performance.now();
     let claimed = 0;
     const sendInTurn = async () => {

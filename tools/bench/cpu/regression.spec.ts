@@ -3,7 +3,7 @@ import { confirmedRegressions, hasRegressed } from './regression.ts';
 const sides = { current: 'new', baseline: 'old' };
 /** The machine is more than twice as slow in some rounds as in others. */
 const noisy = [1, 2.4, 1.1, 1.9, 1, 2.2, 1.3, 1, 1.6];
-const byRatios = (ratios: number[]) => ({ old: noisy, new: noisy.map((value, round) => value * ratios[round]) });
+const byRatios = (ratios: number[]) => ({ old: noisy, new: noisy.map((value, round) => value * ratios[round]!) });
 const always = (ratio: number) => byRatios(noisy.map(() => ratio));
 
 describe('hasRegressed', () => {
@@ -34,8 +34,8 @@ describe('confirmedRegressions', () => {
   const worse = { total: always(2) };
 
   it('measures only the suspects again, and reports those that regress twice', async () => {
-    const repeats = [];
-    const measureAgain = async (names) => {
+    const repeats: string[][] = [];
+    const measureAgain = async (names: string[]) => {
       repeats.push(names);
       return { unlucky: same, slower: worse, unchanged: worse };
     };

@@ -14,7 +14,8 @@ const WORSE_SHARE_MIN = 0.75;
 export const ROUNDS_MIN = 7;
 
 /** Divides each round by the round that was measured next to it. Noise that lasts longer than a pair cancels out. */
-export const pairedRatios = (values, baseline) => values.map((value, round) => value / baseline[round]);
+export const pairedRatios = (values: number[], baseline: number[]) =>
+  values.map((value, round) => value / baseline[round]!);
 
 /**
  * Whether the side `current` is clearly more expensive than the side `baseline`, in CPU time or in instructions.
@@ -23,7 +24,7 @@ export const pairedRatios = (values, baseline) => values.map((value, round) => v
 export function hasRegressed(figures: Figures, { current, baseline }: { current: string; baseline: string }) {
   return Object.entries(RATIOS_MIN).some(([figure, ratioMin]) => {
     if (figures[figure] === undefined) return false;
-    const ratios = pairedRatios(figures[figure][current], figures[figure][baseline]);
+    const ratios = pairedRatios(figures[figure][current]!, figures[figure][baseline]!);
     return median(ratios) >= ratioMin && ratios.filter((ratio) => ratio > 1).length >= WORSE_SHARE_MIN * ratios.length;
   });
 }
@@ -37,8 +38,8 @@ export async function confirmedRegressions(
   sides: { current: string; baseline: string },
   measureAgain: (names: string[]) => Promise<Results>,
 ) {
-  const suspects = Object.keys(results).filter((name) => hasRegressed(results[name], sides));
+  const suspects = Object.keys(results).filter((name) => hasRegressed(results[name]!, sides));
   if (suspects.length === 0) return [];
   const repeated = await measureAgain(suspects);
-  return suspects.filter((name) => hasRegressed(repeated[name], sides));
+  return suspects.filter((name) => hasRegressed(repeated[name]!, sides));
 }

@@ -3,8 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect, until } from '../../conformance/harness/process.ts';
 import { encodeBatches } from './batches.ts';
 import type { Client } from './clusters.ts';
-import { createConsumer } from './consumer.ts';
-import { createProducer } from './producer.ts';
+import { createConsumer, type LedPartitions, type OffsetRange } from './consumer.ts';
+import { createProducer, type ProduceOptions } from './producer.ts';
 import { protocol } from './product-code.ts';
 import { createTopic } from './topic.ts';
 import { PRODUCERS, type Workload } from './workloads.ts';
@@ -16,31 +16,33 @@ const REMOVAL_MS = 400;
 const SEGMENT_MS = 3_600_000;
 
 /** Creates a topic with its clients. `write` and `read` resolve when they have checked all responses. */
-async function openTopic(client, name: string, workload: Workload, batches: Buffer[]) {
+async function openTopic(client: Client, name: string, workload: Workload, batches: Buffer[]) {
   const { partitions, brokers, recordsPerBatch } = workload;
   const configs = { 'min.insync.replicas': `${Math.min(2, brokers)}`, 'segment.ms': `${SEGMENT_MS}` };
   const topic = await createTopic(client, { name, partitions, brokers, configs });
-  const endOffsets = Array(partitions).fill(0);
-  const toEachLeader = (create, options) =>
+  const endOffsets = Array<number>(partitions).fill(0);
+  const toEachLeader = <Created>(create: (led: LedPartitions) => Created) =>
     Promise.all(
       topic.leaders.map(async (leader) => {
         const connection = await client.connect(leader.endpoint);
-        return create({ connection, topicId: topic.topicId, partitions: leader.partitions, ...options });
+        return create({ connection, topicId: topic.topicId, partitions: leader.partitions });
       }),
     );
-  const producers = [];
+  const producers: ReturnType<typeof createProducer>[] = [];
   for (let count = 0; count < PRODUCERS; count += 1) {
     const identity = await initProducer(client);
-    producers.push(...(await toEachLeader(createProducer, { identity, batches, workload, endOffsets })));
+    producers.push(
+      ...(await toEachLeader((led) => createProducer({ ...led, identity, batches, workload, endOffsets }))),
+    );
   }
-  const consumers = [];
+  const consumers: ReturnType<typeof createConsumer>[] = [];
   for (let count = 0; count < (workload.catchUps ? 1 : workload.consumers); count += 1)
-    consumers.push(...(await toEachLeader(createConsumer, {})));
-  const read = (range) => Promise.all(consumers.map((consume) => consume(range)));
+    consumers.push(...(await toEachLeader(createConsumer)));
+  const read = (range: OffsetRange) => Promise.all(consumers.map((consume) => consume(range)));
   let endOffset = 0;
 
   /** Returns the range of offsets that it has written to each partition. */
-  async function write(options) {
+  async function write(options: ProduceOptions) {
     const range = { from: endOffset, to: (endOffset += PRODUCERS * options.passes * recordsPerBatch) };
     const writes = producers.map((produce, index) => produce({ ...options, phase: index / producers.length }));
     await Promise.all([...writes, ...(workload.consumers > 0 ? [read(range)] : [])]);
@@ -53,10 +55,10 @@ async function openTopic(client, name: string, workload: Workload, batches: Buff
 }
 
 /** Returns a successful response to InitProducerId. */
-export async function initProducer(client) {
+export async function initProducer(client: Client) {
   const connection = await client.connect();
   const identity = await until('a producer ID', 60_000, async () => {
-    const response = await connection.call(protocol.initProducerId, { transactionalId: null });
+    const response = await connection.call(protocol.initProducerId, { transactionalId: null, transactionTimeoutMs: 0 });
     return response.errorCode === 0 && response;
   });
   connection.close();
@@ -81,11 +83,11 @@ export async function createReplay(client: Client, workload: Workload): Promise<
   const { name, passes, partitions, brokers, catchUps, batchesPerRequest, batchesPerSecond = Infinity } = workload;
   const { batches, valueBytes } = await encodeBatches(workload);
   const batchCount = PRODUCERS * passes * partitions;
-  const storedBytes = catchUps ? 0 : batchCount * batches[0].length * Math.min(3, brokers);
-  let topic;
+  const storedBytes = catchUps ? 0 : batchCount * batches[0]!.length * Math.min(3, brokers);
+  let topic: Awaited<ReturnType<typeof openTopic>> | undefined;
   let topics = 0;
   let topicBytes = 0;
-  let oldRecords;
+  let oldRecords: OffsetRange | undefined;
 
   async function replaceTopic() {
     if (topic !== undefined) {
@@ -102,7 +104,7 @@ export async function createReplay(client: Client, workload: Workload): Promise<
   }
   const intervalMs = (1000 * PRODUCERS * batchesPerRequest) / batchesPerSecond;
   async function catchUp() {
-    for (let count = 0; count < Number(catchUps); count += 1) await topic.read(oldRecords);
+    for (let count = 0; count < Number(catchUps); count += 1) await topic!.read(oldRecords!);
   }
   return {
     valueBytes: batchCount * valueBytes * (catchUps ?? 1),
@@ -110,8 +112,8 @@ export async function createReplay(client: Client, workload: Workload): Promise<
     async prepare({ isWarmUp = false } = {}) {
       if (topic === undefined || topicBytes > TOPIC_BYTES_MAX) await replaceTopic();
       topicBytes += storedBytes;
-      return catchUps ? catchUp : () => topic.write({ passes, intervalMs: isWarmUp ? 0 : intervalMs });
+      return catchUps ? catchUp : () => topic!.write({ passes, intervalMs: isWarmUp ? 0 : intervalMs });
     },
-    verify: () => topic.expectFullIsr(),
+    verify: () => topic!.expectFullIsr(),
   };
 }

@@ -8,10 +8,10 @@ import type { Workload } from './workloads.ts';
 const number = (value: number) => (value >= 100 ? value.toFixed(0) : value.toFixed(value >= 10 ? 1 : 2));
 
 /** The median and the range. */
-export const spread = (values) =>
+export const spread = (values: number[]) =>
   `${number(median(values))} (${number(Math.min(...values))} to ${number(Math.max(...values))})`;
 
-const COLUMNS = {
+const COLUMNS: Record<string, string> = {
   main: 'main thread',
   pool: 'thread pool',
   compiler: 'JIT, V8 GC',
@@ -22,12 +22,12 @@ const COLUMNS = {
 
 /** Returns a table with a line for each side, followed by the ratios of paired rounds. */
 export function reportLines({ name, title, relativeTo }: Workload, results: Results) {
-  const figures = results[name];
-  const sides = Object.keys(figures.total);
+  const figures = results[name]!;
+  const sides = Object.keys(figures.total!);
   const columns = Object.keys(COLUMNS).filter((key) => key in figures);
-  const line = (first: string, total: string, cells) =>
+  const line = (first: string, total: string, cells: string[]) =>
     `  ${first.padEnd(14)}${total.padEnd(22)}${cells.map((cell) => cell.padStart(13)).join('')}`;
-  const ratios = (label: string, valuesOf) => {
+  const ratios = (label: string, valuesOf: (key: string) => [number[], number[]]) => {
     const compared = Object.entries({ total: 'total', main: COLUMNS.main, instructions: 'instructions' })
       .filter(([key]) => key in figures && valuesOf(key)[1].every((value) => value > 0))
       .map(([key, heading]) => `${heading} ${spread(pairedRatios(valuesOf(key)[0], valuesOf(key)[1]))}`);
@@ -38,22 +38,25 @@ export function reportLines({ name, title, relativeTo }: Workload, results: Resu
     line(
       'CPU s/GB',
       'total',
-      columns.map((key) => COLUMNS[key]),
+      columns.map((key) => COLUMNS[key]!),
     ),
     ...sides.map((side) =>
       line(
         side,
-        spread(figures.total[side]),
-        columns.map((key) => number(median(figures[key][side]))),
+        spread(figures.total![side]!),
+        columns.map((key) => number(median(figures[key]![side]!))),
       ),
     ),
     ...sides
       .filter((side) => side !== milena)
-      .map((side) => ratios(`${milena} / ${side}`, (key) => [figures[key][milena], figures[key][side]])),
+      .map((side) => ratios(`${milena} / ${side}`, (key) => [figures[key]![milena]!, figures[key]![side]!])),
     ...(relativeTo === undefined
       ? []
       : sides.map((side) =>
-          ratios(`${side}, ${name} / ${relativeTo}`, (key) => [figures[key][side], results[relativeTo][key][side]]),
+          ratios(`${side}, ${name} / ${relativeTo}`, (key) => [
+            figures[key]![side]!,
+            results[relativeTo]![key]![side]!,
+          ]),
         )),
   ];
 }

@@ -1,6 +1,6 @@
-import { timesBetween } from './thread-times.ts';
+import { timesBetween, type ThreadTimes } from './thread-times.ts';
 
-const sample = (processSeconds: number, threads) => ({
+const sample = (processSeconds: number, threads: [string, keyof ThreadTimes, number][]) => ({
   processSeconds,
   threads: new Map(threads.map(([id, kind, seconds]) => [id, { kind, seconds }])),
 });

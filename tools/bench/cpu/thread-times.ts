@@ -22,7 +22,7 @@ export interface ThreadTimes {
 }
 
 /** By the name of the thread, which Linux cuts to 15 characters. */
-const KINDS = {
+const KINDS: Record<string, keyof ThreadTimes> = {
   MainThread: 'main',
   'libuv-worker': 'pool',
   WorkerThread: 'pool',
@@ -33,18 +33,22 @@ const KINDS = {
 
 /** CPU seconds that a process has used, in user and kernel mode. */
 export function processSeconds(pid: number) {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ');
+  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]!.split(' ');
   return (Number(fields[11]) + Number(fields[12])) * TICK_SECONDS;
 }
 
 export function sampleThreads(pid: number): Sample {
-  const threads = new Map();
+  const threads: Sample['threads'] = new Map();
   for (const id of readdirSync(`/proc/${pid}/task`)) {
     const read = (file: string) => readFileSync(`/proc/${pid}/task/${id}/${file}`, 'utf8').trim();
     try {
       threads.set(id, { kind: KINDS[read('comm')] ?? 'other', seconds: Number.parseInt(read('schedstat')) / 1e9 });
     } catch (error) {
-      const hasExited = ['ENOENT', 'ESRCH'].includes(error.code) && id !== `${pid}`;
+      const hasExited =
+        error instanceof Error &&
+        'code' in error &&
+        (error.code === 'ENOENT' || error.code === 'ESRCH') &&
+        id !== `${pid}`;
       if (!hasExited) throw error;
     }
   }

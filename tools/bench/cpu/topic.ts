@@ -1,6 +1,7 @@
 // The topic of a workload, with a fixed assignment of replicas.
 import { expect, until } from '../../conformance/harness/process.ts';
 import type { Client } from './clusters.ts';
+import type { Endpoint } from './connection.ts';
 import { protocol } from './product-code.ts';
 
 const MACHINES = 3;
@@ -41,7 +42,7 @@ export async function createTopic(
     return response.brokers.length === brokers && response.brokers;
   });
   const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: entries }];
-  const [{ topicId, errorCode, errorMessage }] = (await admin.call(protocol.createTopics, { topics })).topics;
+  const { topicId, errorCode, errorMessage } = (await admin.call(protocol.createTopics, { topics })).topics[0]!;
   expect(errorCode === 0, `failed to create topic ${name}: error code ${errorCode}: ${errorMessage}`);
   const leaders = endpoints.map(({ nodeId, host, port }) => ({
     endpoint: { host, port },
@@ -53,21 +54,27 @@ export async function createTopic(
     leaders,
     /** Throws unless all replicas are in the ISR: a leader without followers would look cheap. */
     async expectFullIsr() {
-      for (const { partitionIndex, isrNodes, replicaNodes } of (await describe()).topics[0].partitions)
+      for (const { partitionIndex, isrNodes, replicaNodes } of (await describe()).topics[0]!.partitions)
         expect(isrNodes.length === replicaNodes.length, `the ISR of ${name}-${partitionIndex} has shrunk`);
     },
     async remove() {
       const { responses } = await admin.call(protocol.deleteTopics, { topicNames: [name], timeoutMs: READY_WITHIN_MS });
-      expect(responses[0].errorCode === 0, `failed to delete topic ${name}: error code ${responses[0].errorCode}`);
+      expect(responses[0]!.errorCode === 0, `failed to delete topic ${name}: error code ${responses[0]!.errorCode}`);
     },
   };
 }
 
-async function untilServed(client, topicId, { endpoint, partitions }) {
+async function untilServed(
+  client: Client,
+  topicId: string,
+  { endpoint, partitions }: { endpoint: Endpoint; partitions: number[] },
+) {
   const connection = await client.connect(endpoint);
-  const topics = [{ topicId, partitions: partitions.map((partition) => ({ partition, partitionMaxBytes: 1 })) }];
+  const topics = [
+    { topicId, partitions: partitions.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1 })) },
+  ];
   await until(`the broker at port ${endpoint.port} to lead its partitions`, READY_WITHIN_MS, async () => {
-    const { responses } = await connection.call(protocol.fetch, { topics });
+    const { responses } = await connection.call(protocol.fetch, { maxWaitMs: 0, minBytes: 0, topics });
     return responses[0]?.partitions.every(({ errorCode }) => errorCode === 0);
   });
   connection.close();

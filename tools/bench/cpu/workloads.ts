@@ -34,6 +34,9 @@ export interface Workload {
   relativeTo?: string;
 }
 
+/** What determines the batches and the requests of a producer. */
+export type BatchShape = Pick<Workload, 'compression' | 'eventsPerRecord' | 'recordsPerBatch' | 'batchesPerRequest'>;
+
 /** Each producer has a connection to every broker. */
 export const PRODUCERS = 4;
 
@@ -42,9 +45,15 @@ const batchesOf16KiB = { recordsPerBatch: 72 };
 const batchesOf256KiB = { eventsPerRecord: 5, recordsPerBatch: 250 };
 /** Each broker of a cluster gets few requests in a round, so V8 needs more rounds to compile their code. */
 const replicated = { brokers: 3, tls: true, warmUpRounds: 25 };
-const threeNodes = { ...replicated, setup: 'three nodes' };
+const threeNodes = { ...replicated, setup: 'three nodes' } as const;
 /** As with the Java producer and keyed records, a request has a batch for every partition that the broker leads. */
-const withConsumers = { ...batchesOf16KiB, compression: 'lz4', partitions: 96, batchesPerRequest: 32, consumers: 3 };
+const withConsumers = {
+  ...batchesOf16KiB,
+  compression: 'lz4',
+  partitions: 96,
+  batchesPerRequest: 32,
+  consumers: 3,
+} as const;
 /** A fixed rate, which two cores sustain for twelve brokers: a saturated broker would batch more, and look cheaper. */
 const threeMachines = {
   ...replicated,
@@ -52,9 +61,13 @@ const threeMachines = {
   setup: 'three machines',
   batchesPerSecond: 128,
   warmUpRounds: 40,
-};
+} as const;
 
-const workload = (name: string, title: string, differences): Workload => ({
+const workload = (
+  name: string,
+  title: string,
+  differences: Pick<Workload, 'recordsPerBatch' | 'passes'> & Partial<Workload>,
+): Workload => ({
   name,
   title,
   setup: 'one node',
@@ -71,7 +84,7 @@ const workload = (name: string, title: string, differences): Workload => ({
 
 export const WORKLOADS = [
   workload('one-record', 'one record per request', { recordsPerBatch: 1, passes: 250 }),
-  ...['lz4', 'zstd'].flatMap((compression) => {
+  ...(['lz4', 'zstd'] as const).flatMap((compression) => {
     const shape = { ...batchesOf16KiB, compression, passes: 120 };
     return [
       workload(compression, `${compression}, 16 KiB batches`, shape),

@@ -25,6 +25,7 @@ const WITHIN_MS = 300_000;
  * needs one.
  */
 export class LabCluster {
+  readonly mode: LabMode;
   readonly brokers: readonly LabNode[];
   /** Timeout and signal for every wait on this cluster. The signal also aborts when a node exits unexpectedly. */
   readonly waitLimits: WaitLimits;
@@ -33,10 +34,11 @@ export class LabCluster {
 
   /** Writes the node configurations to a new directory, without starting any node. */
   constructor(
-    readonly mode: LabMode,
+    mode: LabMode,
     { data, zookeeper, milenaBundle }: LabOptions,
     { environment, signal, ports }: LabEnvironment,
   ) {
+    this.mode = mode;
     const lost = new AbortController();
     this.waitLimits = { withinMs: WITHIN_MS, signal: AbortSignal.any([signal, lost.signal]) };
     this.#dir = mkdtempSync(join(data, 'milena-lab-'));

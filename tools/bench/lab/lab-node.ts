@@ -27,13 +27,12 @@ export class LabNode {
   readonly listeners: NodePlan['listeners'];
   readonly config: NodeConfig;
   readonly #configFile: string;
+  private readonly place: LabNodeContext;
   #process: ChildProcess | undefined;
 
   /** Writes the node's configuration file. Throws a CommandFailure if the configuration is invalid. */
-  constructor(
-    { role, id, listeners, settings }: NodePlan,
-    private readonly place: LabNodeContext,
-  ) {
+  constructor({ role, id, listeners, settings }: NodePlan, place: LabNodeContext) {
+    this.place = place;
     const dir = join(place.dir, `${role}-${id}`);
     mkdirSync(dir, { recursive: true });
     const file = join(dir, 'server.properties');

@@ -22,7 +22,7 @@ describe('the lab', () => {
     const plot = join(dir, 'lab.svg');
     lab('--experiment', 'topic-created', '-o', 'json', '--plot', plot);
     expect([await running.ended, running.stderr.match(/^lab: .*/m)]).toEqual([0, null]);
-    const [zookeeper, kraft] = JSON.parse(running.stdout) as Record<string, unknown>[];
+    const [zookeeper, kraft]: Record<string, unknown>[] = JSON.parse(running.stdout);
     const both = { experiment: 'topic-created', partitions: 3, completeMs: expect.any(Number) as number };
     expect(zookeeper).toMatchObject({ ...both, mode: 'zookeeper' });
     // The topic znode, its config and the parent of its partitions, plus a partition and a state znode per partition.

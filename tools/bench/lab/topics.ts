@@ -39,7 +39,11 @@ export function isLed({ errorCode, partitions }: ReportedTopic, count: number, l
 export class BackgroundTopics {
   readonly #topics: { readonly name: string; readonly partitions: number }[] = [];
 
-  constructor(private readonly cluster: LabCluster) {}
+  private readonly cluster: LabCluster;
+
+  constructor(cluster: LabCluster) {
+    this.cluster = cluster;
+  }
 
   get topics(): readonly string[] {
     return this.#topics.map(({ name }) => name);

@@ -1,15 +1,20 @@
 // One shape of metadata-scale: node --expose-gc measure.ts BUNDLE SHAPE PARTITIONS. Prints lines.
 import { createRequire } from 'node:module';
 import { randomBytes } from 'node:crypto';
+import type * as Metadata from '@milena/metadata';
+import type { MetadataImage, MetadataRecord } from '@milena/metadata';
+import type { Offset } from '@milena/model';
 
 const [, , bundlePath, shape, wanted] = process.argv;
-const lib = createRequire(import.meta.url)(bundlePath);
-const { createDelta, createSnapshotDelta, decodeMetadataRecord, emptyImage, encodeMetadataRecord, imageRecords } = lib;
+const lib: typeof Metadata = createRequire(import.meta.url)(bundlePath!);
+const { createDelta, decodeMetadataRecord, emptyImage, encodeMetadataRecord, imageRecords } = lib;
+// The bundle of an old revision lacks this function.
+const { createSnapshotDelta }: Partial<typeof Metadata> = lib;
 const partitionsWanted = Number(wanted);
 
 const BROKERS = 10;
 /** Partitions of the topics of each shape, in turn. */
-const WIDTHS = { wide: [10_000], mixed: [1, 3, 6, 12, 50, 100, 1_000], single: [1] };
+const WIDTHS: Record<string, number[]> = { wide: [10_000], mixed: [1, 3, 6, 12, 50, 100, 1_000], single: [1] };
 /** The number of records that the controller writes in one step of a large change. */
 const BATCH_RECORDS = 4_000;
 const SINGLE_CHANGES = 2_000;
@@ -17,8 +22,10 @@ const SINGLE_CHANGES = 2_000;
 const uuid = () => randomBytes(16).toString('base64url');
 const directories = Array.from({ length: BROKERS }, uuid);
 let offset = 0;
+// The measured bundle does not export the checked constructor of offsets.
+const asOffset = (value: number) => value as Offset;
 
-function registration(brokerId: number) {
+function registration(brokerId: number): MetadataRecord {
   return {
     type: 'RegisterBrokerRecord',
     brokerId,
@@ -27,7 +34,7 @@ function registration(brokerId: number) {
     features: [],
     fenced: false,
     inControlledShutdown: false,
-    logDirectories: [directories[brokerId]],
+    logDirectories: [directories[brokerId]!],
   };
 }
 
@@ -41,9 +48,9 @@ function replicasOf(serial: number) {
 /** Records of all topics, in batches. */
 function* creation() {
   let made = 0;
-  let batch = [];
+  let batch: MetadataRecord[] = [];
   for (let topic = 0; made < partitionsWanted; topic += 1) {
-    const width = Math.min(WIDTHS[shape][topic % WIDTHS[shape].length], partitionsWanted - made);
+    const width = Math.min(WIDTHS[shape!]![topic % WIDTHS[shape!]!.length]!, partitionsWanted - made);
     const topicId = uuid();
     batch.push({ type: 'TopicRecord', name: `team-${topic % 97}.events-${topic}`, topicId });
     for (let partitionId = 0; partitionId < width; partitionId += 1) {
@@ -56,11 +63,11 @@ function* creation() {
         isr: replicas,
         addingReplicas: [],
         removingReplicas: [],
-        leader: replicas[0],
+        leader: replicas[0]!,
         leaderEpoch: 0,
         partitionEpoch: 0,
         leaderRecoveryState: 'RECOVERED',
-        directories: replicas.map((id) => directories[id]),
+        directories: replicas.map((id) => directories[id]!),
       });
       if (batch.length >= BATCH_RECORDS) {
         yield batch;
@@ -80,7 +87,7 @@ function heapBytes() {
 }
 
 /** Measures the CPU time of `work`, including garbage collection. Other load on the machine does not affect it. */
-function timed(work) {
+function timed<Value>(work: () => Value) {
   const started = process.cpuUsage();
   const value = work();
   const { user, system } = process.cpuUsage(started);
@@ -88,9 +95,9 @@ function timed(work) {
 }
 
 /** Decodes a batch, replays it and makes the next image: what every node does with a committed batch. */
-function take(image, values) {
+function take(image: MetadataImage, values: Buffer[]) {
   const delta = createDelta(image);
-  for (const value of values) delta.replay(decodeMetadataRecord(value), offset++, 1);
+  for (const value of values) delta.replay(decodeMetadataRecord(value), asOffset(offset++), 1);
   return delta.apply();
 }
 
@@ -111,7 +118,7 @@ function createAll() {
 }
 
 /** The values of a snapshot's records in blocks, as in a file. */
-function writeSnapshot(image) {
+function writeSnapshot(image: MetadataImage) {
   const blocks = [];
   let block = [];
   let size = 0;
@@ -127,33 +134,34 @@ function writeSnapshot(image) {
   return { blocks, size };
 }
 
-function join(values) {
+function join(values: Buffer[]) {
   return { bytes: Buffer.concat(values), lengths: Uint32Array.from(values, ({ length }) => length) };
 }
 
-function loadSnapshot({ blocks }, { provenance }) {
-  const delta = createSnapshotDelta ? createSnapshotDelta(emptyImage, provenance) : createDelta(emptyImage);
+function loadSnapshot({ blocks }: ReturnType<typeof writeSnapshot>, { provenance }: Pick<MetadataImage, 'provenance'>) {
+  const snapshotDelta = createSnapshotDelta?.(emptyImage, provenance);
+  const delta = snapshotDelta ?? createDelta(emptyImage);
   let at = 0;
   for (const { bytes, lengths } of blocks) {
     let position = 0;
     for (const length of lengths) {
       const record = decodeMetadataRecord(bytes.subarray(position, position + length));
       position += length;
-      if (createSnapshotDelta) delta.load(record);
-      else delta.replay(record, at++, 1);
+      if (snapshotDelta) snapshotDelta.load(record);
+      else delta.replay(record, asOffset(at++), 1);
     }
   }
   return delta.apply();
 }
 
 /** Removes broker 0 from every ISR, as fencing does. Measures reading the image, not the controller's decisions. */
-function fence(image) {
+function fence(image: MetadataImage) {
   const scan = timed(() => {
     const values = [];
     for (const { topic, partition, state } of image.hostedPartitions(0)) {
       const isr = state.isr.filter((id) => id !== 0);
-      const change = { type: 'PartitionChangeRecord', topicId: topic.id, partitionId: partition, isr };
-      values.push(encodeMetadataRecord(state.leader === 0 ? { ...change, leader: isr[0] } : change));
+      const change = { type: 'PartitionChangeRecord', topicId: topic.id, partitionId: partition, isr } as const;
+      values.push(encodeMetadataRecord(state.leader === 0 ? { ...change, leader: isr[0]! } : change));
     }
     return values;
   });
@@ -168,18 +176,18 @@ function fence(image) {
 }
 
 /** Changes one partition at a time across the image, with a delta and a new image for each, and retains all images. */
-function changeSingly(image) {
+function changeSingly(image: MetadataImage) {
   const topics = [...image.topics()];
   const before = heapBytes();
   const images = [image];
   const { ms } = timed(() => {
     for (let change = 0; change < SINGLE_CHANGES; change += 1) {
-      const topic = topics[Math.floor((change / SINGLE_CHANGES) * topics.length)];
+      const topic = topics[Math.floor((change / SINGLE_CHANGES) * topics.length)]!;
       const partitionId = (change * 7919) % topic.partitionCount;
-      const [leader] = topic.partition(partitionId).replicas;
-      const delta = createDelta(images.at(-1));
-      const record = { type: 'PartitionChangeRecord', topicId: topic.id, partitionId, isr: [leader] };
-      delta.replay(record, offset++, 1);
+      const [leader] = topic.partition(partitionId)!.replicas;
+      const delta = createDelta(images.at(-1)!);
+      const record = { type: 'PartitionChangeRecord', topicId: topic.id, partitionId, isr: [leader!] } as const;
+      delta.replay(record, asOffset(offset++), 1);
       images.push(delta.apply());
     }
   });
@@ -207,6 +215,6 @@ say(`partitions of each of ${BROKERS} brokers counted: ${count.ms.toFixed(2)} ms
 const written = timed(() => writeSnapshot(image));
 say(`snapshot: ${MiB(written.value.size)} MiB, written to memory in ${written.ms.toFixed(0)} ms`);
 const { provenance } = image;
-image = undefined;
+image = emptyImage;
 const loaded = timed(() => loadSnapshot(written.value, { provenance }));
 say(`snapshot loaded from memory in ${loaded.ms.toFixed(0)} ms: ${loaded.value.topicCount} topics`);

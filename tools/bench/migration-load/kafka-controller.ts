@@ -4,6 +4,8 @@ import { connect } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { kafka3ClassPath } from '../../conformance/harness/prerequisites.ts';
 import { capture } from '../../conformance/harness/process.ts';
+import type { MigrationController } from '../migration-load.ts';
+import type { ClusterZnodes } from './cluster-znodes.ts';
 
 /** The heap and collector of kafka-server-start.sh. */
 const asShipped = ['-Xmx1G', '-Xms1G', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20'];
@@ -23,7 +25,7 @@ const oneItem = Buffer.of(2);
 const isMigrating = Buffer.of(1);
 
 /** BrokerRegistration version 2, which Milena's protocol library does not have. */
-function registration(clusterId: string, { brokerId, port }) {
+function registration(clusterId: string, { brokerId, port }: ClusterZnodes['brokers'][number]) {
   const header = [int16(62), int16(2), int32(1), int16(0), noTags];
   const identity = [int32(brokerId), compactText(clusterId), Buffer.alloc(16, brokerId)];
   const listeners = [oneItem, compactText('INTERNAL'), compactText('127.0.0.1'), int16(port), int16(0), noTags];
@@ -37,7 +39,7 @@ function registration(clusterId: string, { brokerId, port }) {
 /** Resolves to whether the controller accepted the request. */
 function isAccepted(port: number, request: Buffer) {
   const errorCodeAt = 13;
-  return new Promise((resolve) => {
+  return new Promise<boolean>((resolve) => {
     const socket = connect(port, '127.0.0.1', () => socket.write(request));
     socket.on('error', () => {}).on('close', () => resolve(false));
     socket.once('data', (response: Buffer) => {
@@ -47,7 +49,7 @@ function isAccepted(port: number, request: Buffer) {
   });
 }
 
-export function kafkaController() {
+export function kafkaController(): MigrationController {
   const classPath = ['-cp', kafka3ClassPath()];
   return {
     name: 'Apache Kafka 3.9.2',
@@ -59,7 +61,7 @@ export function kafkaController() {
     /** Registers each broker, and retries until it succeeds or the returned function is called. */
     announce(port: number, { id, brokers }) {
       let isStopped = false;
-      const register = async (broker) => {
+      const register = async (broker: (typeof brokers)[number]) => {
         while (!isStopped && !(await isAccepted(port, registration(id, broker)))) await delay(500);
       };
       for (const broker of brokers) void register(broker);

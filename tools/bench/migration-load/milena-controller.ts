@@ -1,20 +1,24 @@
 // How to run Milena's controller in a migration, and the little that it needs from brokers in ZooKeeper mode.
 import { promisify } from 'node:util';
-import { Server, ServerCredentials } from '@grpc/grpc-js';
+import { Server, ServerCredentials, type sendUnaryData } from '@grpc/grpc-js';
 import { milena } from '../../conformance/harness/cluster.ts';
 import { capture } from '../../conformance/harness/process.ts';
 import { loadSource } from '../../generate/load-source.ts';
+import type { MigrationController } from '../migration-load.ts';
 import { GrpcCaller } from '../outside/grpc-caller.ts';
+import type * as ClusterProtocol from '@milena/cluster-protocol';
 
-const { announceZkBrokerRpc, brokerAdminRpcs } = await loadSource('libs/core/cluster-protocol/src/index.ts');
+const { announceZkBrokerRpc, brokerAdminRpcs }: typeof ClusterProtocol = await loadSource(
+  'libs/core/cluster-protocol/src/index.ts',
+);
 
 /** Starts the inter-broker listener of all stub brokers. It responds only to the controller's reachability probe. */
 export async function startStubListener() {
   const server = new Server();
-  const bytes = (value) => value;
+  const bytes = (value: Buffer) => value;
   server.register(
     brokerAdminRpcs.describeReplicaLogs.method,
-    (_, respond) => respond(null, Buffer.alloc(0)),
+    (_: unknown, respond: sendUnaryData<Buffer>) => respond(null, Buffer.alloc(0)),
     bytes,
     bytes,
     'unary',
@@ -23,7 +27,7 @@ export async function startStubListener() {
   return { port, stop: () => server.forceShutdown() };
 }
 
-export const milenaController = {
+export const milenaController: MigrationController = {
   name: 'Milena',
   program: process.execPath,
   formatArgs: (config, clusterId: string) => [

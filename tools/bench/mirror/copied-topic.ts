@@ -7,6 +7,7 @@ import { createProducer } from '../cpu/producer.ts';
 import { protocol } from '../cpu/product-code.ts';
 import { initProducer } from '../cpu/replay.ts';
 import { createTopic } from '../cpu/topic.ts';
+import type { BatchShape } from '../cpu/workloads.ts';
 
 const POLL_MS = 20;
 const COPIED_WITHIN_MS = 120_000;
@@ -21,10 +22,10 @@ const sum = (numbers: number[]) => numbers.reduce((total, each) => total + each,
 export async function createCopiedTopic(
   { source, target }: { source: Client; target: Client },
   name: string,
-  workload: any,
+  workload: BatchShape & { partitions: number },
 ) {
   const { topicId, leaders } = await createTopic(source, { name, ...workload, brokers: 1, configs: {} });
-  const { partitions } = leaders[0];
+  const { partitions } = leaders[0]!;
   const { batches } = await encodeBatches(workload);
   const passBytes = (partitions.length * sum(batches.map(({ length }) => length))) / batches.length;
   const endOffsets = partitions.map(() => 0);
@@ -38,10 +39,10 @@ export async function createCopiedTopic(
     await delay(POLL_MS);
     const response = await reader.call(protocol.listOffsets, { replicaId: -1, topics });
     const ends = partitions.map(() => -1);
-    for (const { partitionIndex, offset } of response.topics[0].partitions) ends[partitionIndex] = offset;
+    for (const { partitionIndex, offset } of response.topics[0]!.partitions) ends[partitionIndex] = offset;
     return ends;
   }
-  const covers = (ends, wanted) => ends.every((end, index) => end >= wanted[index]);
+  const covers = (ends: number[], wanted: number[]) => ends.every((end, index) => end >= wanted[index]!);
 
   return {
     /** Writes about this many compressed bytes, at most at this rate, and returns how many it wrote. */
@@ -69,7 +70,7 @@ export async function createCopiedTopic(
     },
 
     /** Samples the time from the source's acknowledgement until the copy has the records, as long as `writing` runs. */
-    async lagsMsDuring(writing) {
+    async lagsMsDuring(writing: Promise<unknown>) {
       let isWriting = true;
       const written = writing.finally(() => (isWriting = false));
       const pending = [];
@@ -77,9 +78,9 @@ export async function createCopiedTopic(
       while (isWriting || pending.length > 0) {
         if (isWriting) pending.push({ wanted: [...endOffsets], atMs: performance.now() });
         const ends = await copiedEnds();
-        while (pending.length > 0 && covers(ends, pending[0].wanted))
-          lagsMs.push(performance.now() - pending.splice(0, 1)[0].atMs);
-        expect(!(performance.now() - pending[0]?.atMs > COPIED_WITHIN_MS), `the copy of ${name} has stopped`);
+        while (pending.length > 0 && covers(ends, pending[0]!.wanted))
+          lagsMs.push(performance.now() - pending.splice(0, 1)[0]!.atMs);
+        expect(!(performance.now() - (pending[0]?.atMs ?? NaN) > COPIED_WITHIN_MS), `the copy of ${name} has stopped`);
       }
       await written;
       return lagsMs;

@@ -1,15 +1,19 @@
 // MirrorMaker 2 as the benchmark configures it, with the JVM options of Kafka's start script.
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startMirrorMaker } from '../../conformance/harness/clients/mirror-maker.ts';
+import { temporaryDirectory } from '../../conformance/harness/temporary-directory.ts';
 
 const JAVA_OPTIONS = ['-Xms256M', '-Xmx2G', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20'];
 const INTERNAL_TOPICS = ['config.storage', 'offset.storage', 'status.storage', 'offset-syncs.topic'];
 
 /** Starts to copy a topic under its own name. `source` and `target` are bootstrap servers. */
-export function startCopying({ source, target, topic, compression }) {
-  const directory = mkdtempSync(join(tmpdir(), 'mirror-maker-'));
+export function startCopying({
+  source,
+  target,
+  topic,
+  compression,
+}: Record<'source' | 'target' | 'topic' | 'compression', string>) {
+  const directory = temporaryDirectory('mirror-maker');
   const properties = {
     clusters: 'source,target',
     'source.bootstrap.servers': source,
@@ -41,7 +45,6 @@ export function startCopying({ source, target, topic, compression }) {
     resume: () => process.kill(pid, 'SIGCONT'),
     async stop() {
       await kill();
-      rmSync(directory, { recursive: true, force: true });
     },
   };
 }

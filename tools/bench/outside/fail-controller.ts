@@ -1,7 +1,19 @@
 // Fails the active controller while external admin clients call all controllers.
 import type { Note } from '../../conformance/harness/case-context.ts';
+import type { Cluster } from '../../conformance/harness/cluster.ts';
 import { expect } from '../../conformance/harness/process.ts';
 import { canCut } from './network-cut.ts';
+import type { startOutside } from './start-outside.ts';
+
+/** A signal, or a network cut. */
+export type Disturbance = 'SIGKILL' | 'SIGTERM' | 'SIGSTOP' | 'cut';
+
+/** The controllers `ids` of a cluster, and their clients. */
+export interface Quorum {
+  cluster: Cluster;
+  outside: Awaited<ReturnType<typeof startOutside>>;
+  ids: number[];
+}
 
 const withinMs = 15_000;
 
@@ -9,7 +21,7 @@ const withinMs = 15_000;
 export const endsProcess = (how: string) => how === 'SIGKILL' || how === 'SIGTERM';
 
 /** The faults to inject: signals and, where the machine permits it, a network cut without a TCP reset. */
-export const disturbances = ['SIGKILL', 'SIGTERM', 'SIGSTOP', ...(canCut() ? ['cut'] : [])];
+export const disturbances: Disturbance[] = ['SIGKILL', 'SIGTERM', 'SIGSTOP', ...(canCut() ? ['cut' as const] : [])];
 
 /** Reports the faults that could not be injected on this machine. */
 export function sayWhatIsMissing(print: Note) {
@@ -20,7 +32,10 @@ export function sayWhatIsMissing(print: Note) {
  * Sends the signal `how` to controller `leaderId`, or cuts its network (`cut`). Returns the ms until another controller
  * has committed a topic creation. Restarts a process that exited; checks that a resumed one changed nothing.
  */
-export async function failController({ cluster, outside, ids }, { leaderId, how }) {
+export async function failController(
+  { cluster, outside, ids }: Quorum,
+  { leaderId, how }: { leaderId: number; how: Disturbance },
+) {
   const pid = cluster.pid('controller', leaderId);
   const { ms, isRejected, isFree } = await outside.run('fail', { pid, how, index: ids.indexOf(leaderId), withinMs });
   expect(Number.isFinite(ms), `${how}: no controller took over within ${withinMs} ms`);

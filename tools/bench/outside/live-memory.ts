@@ -11,15 +11,16 @@ const EXPRESSION = `(() => {
   return heapUsed + external;
 })()`;
 
-async function targets() {
-  return (await fetch(inspector).catch(() => undefined))?.json();
+async function targets(): Promise<[{ webSocketDebuggerUrl: string }] | undefined> {
+  const response = await fetch(inspector).catch(() => undefined);
+  return response && JSON.parse(await response.text());
 }
 
-function send(socket, id: number, method: string, params = {}) {
-  return new Promise((resolve, reject) => {
+function send<Result>(socket: WebSocket, id: number, method: string, params = {}) {
+  return new Promise<Result>((resolve, reject) => {
     socket.addEventListener('close', () => reject(new Error('the inspector closed')), { once: true });
     socket.addEventListener('message', function onMessage({ data }) {
-      const { id: of, result } = JSON.parse(data);
+      const { id: of, result }: { id?: number; result: Result } = JSON.parse(data);
       if (of !== id) return;
       socket.removeEventListener('message', onMessage);
       resolve(result);
@@ -42,7 +43,9 @@ export async function liveBytes(pid: number) {
   // External memory is freed shortly after the collection.
   await delay(200);
   await send(socket, 2, 'HeapProfiler.collectGarbage');
-  const { result } = await send(socket, 3, 'Runtime.evaluate', { expression: EXPRESSION });
+  const { result } = await send<{ result: { value: number } }>(socket, 3, 'Runtime.evaluate', {
+    expression: EXPRESSION,
+  });
   socket.close();
   return result.value;
 }

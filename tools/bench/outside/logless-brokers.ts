@@ -1,17 +1,37 @@
 import { once } from 'node:events';
-import { createServer, type AddressInfo } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { brokerHeartbeatRpc, registerBrokerRpc } from '@milena/cluster-protocol';
+import { brokerHeartbeatRpc, registerBrokerRpc, type Rpc } from '@milena/cluster-protocol';
 import { SUPPORTED_FEATURES } from '@milena/metadata';
 import { randomUuid } from '@milena/model';
+import type { Platform } from '@milena/platform';
+import { portOf } from '../../conformance/harness/port-of.ts';
 
 const heartbeatMs = 1_000;
 
+interface Options {
+  platform: Platform;
+  principal: string;
+  clusterId: string;
+  /** Calls the active controller. Resolves to undefined without a response. */
+  send: <Request, Response>(rpc: Rpc<Request, Response>, request: Request) => Promise<Response | undefined>;
+  appliedOffset: () => number;
+}
+
+interface StubBroker {
+  epoch: number;
+  wantShutDown: boolean;
+  isSilent: boolean;
+  mayStop: boolean;
+  home: Server;
+}
+
 /** Stub brokers that register, send heartbeats and shut down like real ones, but have no logs. */
 export class LoglessBrokers {
-  #brokers = new Map();
+  #brokers = new Map<number, StubBroker>();
+  readonly options: Options;
 
-  constructor(options) {
+  constructor(options: Options) {
     this.options = options;
   }
 
@@ -24,14 +44,14 @@ export class LoglessBrokers {
    * Starts a controlled shutdown. The returned function reports whether the controller has allowed the broker to stop.
    */
   shutDown(brokerId: number) {
-    const broker = this.#brokers.get(brokerId);
+    const broker = this.#brokers.get(brokerId)!;
     broker.wantShutDown = true;
     return () => broker.mayStop;
   }
 
   /** Stops the broker's heartbeats and closes its port. */
   crash(brokerId: number) {
-    const broker = this.#brokers.get(brokerId);
+    const broker = this.#brokers.get(brokerId)!;
     broker.isSilent = true;
     broker.home.close();
   }
@@ -42,12 +62,12 @@ export class LoglessBrokers {
     const home = createServer((socket) => socket.on('error', () => {}));
     await once(home.listen(0, '127.0.0.1'), 'listening');
     const newId = () => randomUuid((size) => platform.random.bytes(size));
-    const { port } = home.address() as AddressInfo;
+    const port = portOf(home);
     const listeners = ['PLAINTEXT', 'INTERNAL'].map((name) => ({
       name,
       host: '127.0.0.1',
       port,
-      securityProtocol: 'PLAINTEXT',
+      securityProtocol: 'PLAINTEXT' as const,
     }));
     const registration = {
       principal,
@@ -60,13 +80,13 @@ export class LoglessBrokers {
       previousBrokerEpoch: -1,
     };
     let registered = await send(registerBrokerRpc, registration);
-    for (; !registered.ok; registered = await send(registerBrokerRpc, registration)) await delay(100);
+    for (; !registered?.ok; registered = await send(registerBrokerRpc, registration)) await delay(100);
     const broker = { epoch: registered.value.brokerEpoch, wantShutDown: false, isSilent: false, mayStop: false, home };
     this.#brokers.set(brokerId, broker);
     void this.#heartbeats(brokerId, broker);
   }
 
-  async #heartbeats(brokerId: number, broker) {
+  async #heartbeats(brokerId: number, broker: StubBroker) {
     const { send, principal, appliedOffset } = this.options;
     while (!broker.isSilent && !broker.mayStop) {
       const beat = await send(brokerHeartbeatRpc, {
@@ -78,7 +98,7 @@ export class LoglessBrokers {
         wantShutDown: broker.wantShutDown,
         offlineLogDirectories: [],
       });
-      broker.mayStop = beat.ok && beat.value.shouldShutDown;
+      broker.mayStop = beat?.ok === true && beat.value.shouldShutDown;
       await delay(broker.wantShutDown ? 20 : heartbeatMs);
     }
   }

@@ -26,14 +26,14 @@ export function enterOwnNetwork() {
 
 /** Ports that a process listens at or is connected from (IPv4). */
 export function portsOf(pid: number) {
-  const sockets = new Set();
+  const sockets = new Set<string | undefined>();
   for (const descriptor of readdirSync(`/proc/${pid}/fd`)) {
     const target = readlinkSync(`/proc/${pid}/fd/${descriptor}`);
     if (target.startsWith('socket:[')) sockets.add(target.slice(8, -1));
   }
   const lines = readFileSync(`/proc/${pid}/net/tcp`, 'utf8').trim().split('\n').slice(1);
   const owned = lines.map((line) => line.trim().split(/\s+/)).filter((fields) => sockets.has(fields[9]));
-  return [...new Set(owned.map((fields) => parseInt(fields[1].split(':')[1], 16)))];
+  return [...new Set(owned.map((fields) => parseInt(fields[1]!.split(':')[1]!, 16)))];
 }
 
 /** Drops everything to and from the ports until the function returned is called. */

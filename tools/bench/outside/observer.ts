@@ -1,10 +1,17 @@
 import { MetadataFollower } from '@milena/metadata-follower';
 import { createRaftDriver, formatStorage, readMetaProperties } from '@milena/raft-driver';
 
+type DriverOptions = Parameters<typeof createRaftDriver>[0];
+
+interface Options extends Pick<DriverOptions, 'platform' | 'connector' | 'clusterId'> {
+  directory: string;
+  endpoints: NonNullable<DriverOptions['bootstrapServers']>;
+}
+
 const nodeId = 999;
 
 /** Starts a metadata log observer that counts partitions and their leaders from each delta. */
-export async function startObserver({ platform, connector, clusterId, directory, endpoints }) {
+export async function startObserver({ platform, connector, clusterId, directory, endpoints }: Options) {
   const voters = { kind: 'none' } as const;
   await formatStorage({ platform, logDirs: [directory], metadataLogDir: directory, clusterId, nodeId, voters });
   const meta = readMetaProperties(platform.disk, directory);
@@ -24,8 +31,8 @@ export async function startObserver({ platform, connector, clusterId, directory,
       throw error;
     },
   });
-  const led = new Map();
-  const count = (broker, by: number) => led.set(broker, (led.get(broker) ?? 0) + by);
+  const led = new Map<number | undefined, number>();
+  const count = (broker: number | undefined, by: number) => led.set(broker, (led.get(broker) ?? 0) + by);
   const observer = {
     metadataLog,
     partitions: 0,

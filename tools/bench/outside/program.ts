@@ -3,17 +3,18 @@
 // node outside.mjs CLUSTER_ID CONTROLLERS [DIRECTORY]
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
-import { createTopicsRpc } from '@milena/cluster-protocol';
+import { createTopicsRpc, type Rpc } from '@milena/cluster-protocol';
 import { createActiveControllerChannel } from '@milena/controller-client';
 import { createNodePlatform } from '@milena/platform-node';
 import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createGrpcConnector } from '@milena/rpc';
+import type { Disturbance } from './fail-controller.ts';
 import { startObserver } from './observer.ts';
 import { GrpcCaller } from './grpc-caller.ts';
 import { LoglessBrokers } from './logless-brokers.ts';
 import { cutOff, portsOf } from './network-cut.ts';
 
-const [clusterId, controllers, directory] = process.argv.slice(2);
+const [clusterId = '', controllers = '', directory] = process.argv.slice(2);
 const principal = 'User:bench';
 /** How long calls run before a fault is injected, so that a restarted controller is warmed up. */
 const warmUpMs = 1_000;
@@ -24,7 +25,7 @@ const platform = createNodePlatform({ logger: silentLogger, tracer: noTracer, me
 const connector = createGrpcConnector({ ...platform, tls: undefined });
 const endpoints = controllers.split(',').map((each) => {
   const [host, port] = each.split(':');
-  return { host, port: Number(port) };
+  return { host: host!, port: Number(port) };
 });
 const observer =
   directory === undefined ? undefined : await startObserver({ platform, connector, clusterId, directory, endpoints });
@@ -35,10 +36,24 @@ const metadataLog = observer?.metadataLog ?? {
 const anyController = createActiveControllerChannel({ platform, connector, metadataLog, bootstrap: endpoints });
 const channels = endpoints.map((endpoint) => new GrpcCaller(endpoint));
 
-async function call(channel, rpc, request, timeoutMs: number) {
-  const options = channel === anyController ? timeoutMs : { timeoutMs };
-  const outcome = await channel.unary(rpc.method, rpc.encodeRequest(request), options);
-  return outcome.ok ? rpc.decodeResponse(outcome.value) : outcome;
+type Caller = GrpcCaller | typeof anyController;
+
+interface TopicShape {
+  width?: number | undefined;
+  replicationFactor?: number | undefined;
+}
+
+async function call<Request, Response>(
+  channel: Caller,
+  rpc: Rpc<Request, Response>,
+  request: Request,
+  timeoutMs: number,
+) {
+  const bytes = rpc.encodeRequest(request);
+  const outcome = await (channel instanceof GrpcCaller
+    ? channel.unary(rpc.method, bytes, { timeoutMs })
+    : channel.unary(rpc.method, bytes, timeoutMs));
+  return outcome.ok ? rpc.decodeResponse(outcome.value) : undefined;
 }
 
 const brokers = new LoglessBrokers({
@@ -55,16 +70,24 @@ const run = process.pid.toString(36);
 const newName = () => `topic-${run}-${serial++}`;
 
 /** Sends one CreateTopics request. Returns the error name, NONE on success, or undefined without a response. */
-async function create(channel, { name = newName(), width = 1, replicationFactor = 1, timeoutMs = retryAfterMs } = {}) {
+async function create(
+  channel: Caller,
+  {
+    name = newName(),
+    width = 1,
+    replicationFactor = 1,
+    timeoutMs = retryAfterMs,
+  }: TopicShape & { name?: string | undefined; timeoutMs?: number } = {},
+) {
   const topic = { name, partitions: width, replicationFactor, assignments: [], configs: [] };
   const request = { principal, topics: [topic], validateOnly: false, timeoutMs: 60_000 };
   const response = await call(channel, createTopicsRpc, request, timeoutMs);
-  const result = response.topics?.[0]?.result;
+  const result = response?.topics[0]?.result;
   return result?.ok === true ? 'NONE' : result?.error.code;
 }
 
 /** Creates one topic, retrying every millisecond until it exists. */
-async function createAtLast(options) {
+async function createAtLast(options?: TopicShape) {
   const name = newName();
   const started = performance.now();
   for (let rejections = 0; rejections < 5_000; rejections += 1) {
@@ -81,19 +104,19 @@ let onCommitted: (index: number) => void = () => {};
 /** Creates topics at one controller in a loop, pausing 1 ms after each failure. */
 async function callWithoutPause(index: number) {
   while (isCalling) {
-    if ((await create(channels[index])) === 'NONE') onCommitted(index);
+    if ((await create(channels[index]!)) === 'NONE') onCommitted(index);
     else await delay(1);
   }
 }
 
-async function until(isSo) {
+async function until(isSo: () => boolean) {
   const started = performance.now();
   while (!isSo()) await delay(1);
   return performance.now() - started;
 }
 
 /** Injects a fault into a controller: a signal, or `cut`. Returns a function that undoes it, if it can be undone. */
-function disturb(pid: number, how) {
+function disturb(pid: number, how: Disturbance) {
   if (how === 'cut') return cutOff(portsOf(pid));
   process.kill(pid, how);
   return how === 'SIGSTOP' ? () => process.kill(pid, 'SIGCONT') : undefined;
@@ -105,18 +128,28 @@ function requireObserver() {
 }
 
 const commands = {
-  async brokers({ count, firstId = 1001 }) {
+  async brokers({ count, firstId = 1001 }: { count: number; firstId?: number }) {
     await brokers.start(count, firstId);
     await createAtLast();
   },
   create: createAtLast,
-  async load({ partitions, width, replicationFactor }) {
+  async load({
+    partitions,
+    width,
+    replicationFactor,
+  }: {
+    partitions: number;
+    width: number;
+    replicationFactor?: number;
+  }) {
     for (let made = 0; made < partitions; made += width) await createAtLast({ width, replicationFactor });
   },
   /** Waits until the observer has seen that many partitions. */
-  seen: async ({ partitions }) => ({ ms: await until(() => requireObserver().partitions >= partitions) }),
+  seen: async ({ partitions }: { partitions: number }) => ({
+    ms: await until(() => requireObserver().partitions >= partitions),
+  }),
   /** Performs a controlled shutdown of a broker. */
-  async shutDown({ brokerId }) {
+  async shutDown({ brokerId }: { brokerId: number }) {
     const leaderships = requireObserver().ledBy(brokerId);
     const mayStop = brokers.shutDown(brokerId);
     const movedMs = await until(() => requireObserver().ledBy(brokerId) === 0);
@@ -125,7 +158,7 @@ const commands = {
   /**
    * Crashes a broker. `movedMs` counts from the first leader change, because the time before it is the session timeout.
    */
-  async crash({ brokerId }) {
+  async crash({ brokerId }: { brokerId: number }) {
     const leaderships = requireObserver().ledBy(brokerId);
     brokers.crash(brokerId);
     const noticedMs = await until(() => requireObserver().ledBy(brokerId) < leaderships);
@@ -135,17 +168,27 @@ const commands = {
    * Signals or partitions controller `index` while calls continue, and measures the time until another controller
    * commits one. A paused or partitioned controller then resumes, and must not have applied requests it got meanwhile.
    */
-  async fail({ pid, how, index, withinMs }) {
+  async fail({
+    pid,
+    how,
+    index,
+    withinMs,
+  }: {
+    pid: number;
+    how: Disturbance;
+    index: number;
+    withinMs: number;
+  }): Promise<{ ms: number; isRejected?: boolean; isFree?: boolean }> {
     isCalling = true;
     const loops = endpoints.map((_, each) => callWithoutPause(each));
     await delay(warmUpMs);
     const started = performance.now();
-    const committed = new Promise((resolve) => {
+    const committed = new Promise<{ ms: number }>((resolve) => {
       onCommitted = (by) => (by === index ? undefined : resolve({ ms: performance.now() - started }));
     });
     const comeBack = disturb(pid, how);
     const zombie = comeBack === undefined ? undefined : newName();
-    const late = zombie === undefined ? undefined : create(channels[index], { name: zombie, timeoutMs: 60_000 });
+    const late = zombie === undefined ? undefined : create(channels[index]!, { name: zombie, timeoutMs: 60_000 });
     const outcome = await Promise.race([committed, delay(withinMs, { ms: Infinity })]);
     isCalling = false;
     if (comeBack === undefined) {
@@ -164,12 +207,25 @@ const commands = {
   },
 };
 
+type Command = keyof typeof commands;
+
+/** The arguments and the result of each command. */
+export type Commands = {
+  [Name in Command]: {
+    args: Parameters<(typeof commands)[Name]>[0];
+    result: Awaited<ReturnType<(typeof commands)[Name]>>;
+  };
+};
+
+const handlers: { [Name in Command]: (args: Commands[Name]['args']) => Promise<unknown> } = commands;
+const execute = <Name extends Command>(command: Name, args: Commands[Name]['args']) => handlers[command](args);
+
 for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => process.exit(1));
 // The parent process has exited, possibly during a network cut.
 process.stdin.once('end', () => process.exit(0));
 
 for await (const line of createInterface({ input: process.stdin })) {
-  const { command, ...rest } = JSON.parse(line);
-  process.stdout.write(`${JSON.stringify((await commands[command](rest)) ?? {})}\n`);
+  const { command, ...rest }: { command: Command } & Commands[Command]['args'] = JSON.parse(line);
+  process.stdout.write(`${JSON.stringify((await execute(command, rest)) ?? {})}\n`);
 }
 process.exit(0);

@@ -1,12 +1,13 @@
 // Starts program.ts beside the cluster under measurement, bundled from our libs' sources.
 import { spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { build } from 'esbuild';
 import { externalPackages } from '../../build/external-packages.ts';
 import { root } from '../../conformance/harness/cluster.ts';
+import { temporaryDirectory } from '../../conformance/harness/temporary-directory.ts';
+import type { Commands } from './program.ts';
 
 /** Our own libs go into the bundle, from source; packages stay outside. */
 async function bundle() {
@@ -28,13 +29,16 @@ async function bundle() {
 
 /** Starts program.ts, which simulates the quorum's clients. `run` runs one of its commands. */
 export async function startOutside(clusterId: string, controllers: string[], { observes = false } = {}) {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-outside-'));
+  const directory = temporaryDirectory('milena-outside');
   const program = await bundle();
   const args = ['--max-old-space-size=4096', program, clusterId, controllers.join(), ...(observes ? [directory] : [])];
   const child = spawn(process.execPath, args, { cwd: root, stdio: ['pipe', 'pipe', 'inherit'] });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   return {
-    async run(command: string, rest = {}) {
+    async run<Name extends keyof Commands>(
+      command: Name,
+      rest: Commands[Name]['args'],
+    ): Promise<Commands[Name]['result']> {
       child.stdin.write(`${JSON.stringify({ command, ...rest })}\n`);
       const { value, done } = await lines.next();
       if (done) throw new Error(`the process outside ended during ${command}`);

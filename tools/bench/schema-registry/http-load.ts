@@ -20,7 +20,7 @@ export async function sendRequests({
   const { host, hostname, port } = new URL(url);
   const endMs = performance.now() + 1000 * seconds;
   let responses = 0;
-  const loop = (resolve, reject) => {
+  const loop = (resolve: (value: unknown) => void, reject: (error: Error) => void) => {
     const socket = connect({ host: hostname, port: Number(port), noDelay: true }).setEncoding('latin1');
     let received = '';
     const send = () => {
@@ -30,7 +30,7 @@ export async function sendRequests({
     };
     socket.on('connect', send).on('error', reject);
     socket.on('close', () => reject(new Error(`${url} closed a connection`)));
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: string) => {
       received += chunk;
       const bodyAt = received.indexOf('\r\n\r\n') + 4;
       if (bodyAt < 4 || received.length < bodyAt + Number(/content-length: (\d+)/i.exec(received)?.[1])) return;

@@ -2,6 +2,14 @@
 import { startApacheZookeeper } from '../../conformance/harness/apache-zookeeper.ts';
 import { startCombinedNodes } from '../../conformance/harness/combined-nodes.ts';
 
+export interface Ensemble {
+  name: string;
+  addresses: string[];
+  processes: () => Record<string, number[]>;
+  killLeader: () => Promise<() => Promise<unknown>>;
+  stop: () => Promise<unknown>;
+}
+
 const nodes = 3;
 const readyWithinMs = 60_000;
 /** The heap option of ZooKeeper's start script. */
@@ -11,7 +19,7 @@ const asShipped = ['-Xmx1000m'];
  * Starts Apache ZooKeeper; every server serves clients and votes. `processes` returns pids by kind. `killLeader`
  * returns a function that restarts the killed server and waits until it has rejoined.
  */
-export async function startZookeeperEnsemble() {
+export async function startZookeeperEnsemble(): Promise<Ensemble> {
   const ensemble = await startApacheZookeeper({ servers: nodes, javaOptions: asShipped });
   const { servers, stop } = ensemble;
   return {
@@ -20,7 +28,7 @@ export async function startZookeeperEnsemble() {
     processes: () => ({ server: servers.map(({ pid }) => pid) }),
     async killLeader() {
       const modes = await Promise.all(servers.map((server) => server.mode()));
-      const leader = servers[modes.indexOf('leader')];
+      const leader = servers[modes.indexOf('leader')]!;
       await leader.kill();
       return () => {
         leader.start();
@@ -32,7 +40,7 @@ export async function startZookeeperEnsemble() {
 }
 
 /** Starts Milena; every node serves ZooKeeper clients and votes. */
-export async function startMilenaEnsemble() {
+export async function startMilenaEnsemble(): Promise<Ensemble> {
   const cluster = await startCombinedNodes({ count: nodes, roles: ['controller', 'zookeeper'] });
   const ids = cluster.ids('controller');
   return {

@@ -12,13 +12,13 @@ const pathOf = (server: number, each: number) => `/load-${server}-${each}`;
 /** A znode that exists once a workload has started. */
 export const firstPath = pathOf(0, 0);
 
-const readError = (packet) => ({ error: packet.readInt32BE(errorAt) });
+const readError = (packet: Buffer) => ({ error: packet.readInt32BE(errorAt) });
 
 export class Load {
-  #clients = [];
+  #clients: { session: ZookeeperSession; path: string }[] = [];
 
   /** Connects to every server and makes a znode for each session. */
-  static async start(addresses) {
+  static async start(addresses: readonly string[]) {
     const load = new Load();
     for (const [server, address] of addresses.entries())
       for (let each = 0; each < sessionsEach; each += 1) {
@@ -33,7 +33,7 @@ export class Load {
   }
 
   /** Measures responses per second for `setData` or `getData` of 256 bytes. */
-  async perSecond(operation, seconds: number) {
+  async perSecond(operation: 'setData' | 'getData', seconds: number) {
     const started = performance.now();
     const until = started + 1_000 * seconds;
     const counts = this.#clients.flatMap(({ session, path }) => {
@@ -50,7 +50,7 @@ export class Load {
   }
 }
 
-async function sendUntil(end: number, session, request: Buffer) {
+async function sendUntil(end: number, session: ZookeeperSession, request: Buffer) {
   let completed = 0;
   while (performance.now() < end) {
     const { error } = await session.exchange(request, readError);

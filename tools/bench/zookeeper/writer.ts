@@ -15,12 +15,12 @@ export class Writer {
   #path;
   #addresses;
   #at;
-  #session;
+  #session: ZookeeperSession | undefined;
   #identity: { sessionId?: bigint; password?: Buffer } = {};
   #isStopped = false;
 
   /** Writes to an existing znode, starting at the server with index `first`. */
-  constructor(path: string, { addresses, first }) {
+  constructor(path: string, { addresses, first }: { addresses: readonly string[]; first: number }) {
     this.#path = path;
     this.#addresses = addresses;
     this.#at = first;
@@ -51,13 +51,13 @@ export class Writer {
   }
 
   async #connect() {
-    const session = new ZookeeperSession(this.#addresses[this.#at % this.#addresses.length]);
+    const session = new ZookeeperSession(this.#addresses[this.#at % this.#addresses.length]!);
     this.#at += 1;
     const response = await session.begin(this.#identity);
     if (response.closed) return undefined;
     expect(response.timeoutMs > 0, 'a session was lost');
     const { sessionId, password } = response;
-    this.#identity = { sessionId, password };
+    this.#identity = { sessionId, password: password! };
     return session;
   }
 }

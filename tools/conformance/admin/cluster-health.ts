@@ -3,10 +3,10 @@ import { spawn } from 'node:child_process';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milena, milenaJson } from '../harness/cluster.ts';
 import { checkTableIsComplete } from '../harness/health-findings/finding-table.ts';
-import { WITHIN_MS } from '../harness/health-findings/operated-cluster.ts';
+import { WITHIN_MS, type OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
 import { placementRows } from '../harness/health-findings/placement-rows.ts';
 import { runRows } from '../harness/health-findings/run-rows.ts';
-import { expect, run as runCommand, until, withDetails } from '../harness/process.ts';
+import { expect, run as runCommand, until, withDetails, type RunResult } from '../harness/process.ts';
 
 export const title =
   "milena cluster health reports risks, and rejected writes by the brokers' min.insync.replicas under their cause";
@@ -26,14 +26,14 @@ const cli = (...args: string[]) =>
 
 /** Waits until `milena cluster health` has this exit code, and prints this text. */
 function untilPrinted(gateway: string[], code: number, pattern: RegExp) {
-  let last;
+  let last: RunResult | undefined;
   return until(`exit code ${code} with ${pattern}`, WITHIN_MS, async () => {
     last = await cli('cluster', 'health', ...gateway);
     return last.code === code && pattern.test(last.stdout);
   }).catch((error) => Promise.reject(withDetails(error, JSON.stringify(last))));
 }
 
-async function checkMinIsr(operated, gateway: string[]) {
+async function checkMinIsr(operated: OperatedCluster, gateway: string[]) {
   // Neither the gateway's file nor the metadata has the setting.
   await Promise.all([1, 2, 3].map((id) => operated.restart(id, { 'min.insync.replicas': 2 })));
   // A broker is ready while its partition has no leader, so broker 3 may still be the only member of this ISR.
@@ -63,7 +63,7 @@ async function checkBrokerCommands(gateway: string[]) {
 }
 
 /** Checks the text, the exit codes and `--watch` of the command. */
-async function checkCommand(operated) {
+async function checkCommand(operated: OperatedCluster) {
   const gateway = ['--admin-server', `127.0.0.1:1,${operated.adminServer}`];
   const watch = spawn(process.execPath, [milena, 'cluster', 'health', '--watch', ...gateway]);
   let watched = '';

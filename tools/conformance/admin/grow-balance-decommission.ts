@@ -1,9 +1,12 @@
+import type { BalancePlan, PlannedMove } from '@milena/proto/admin/balance';
+import type { Broker } from '@milena/proto/admin/broker';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
+import type { Json } from '../harness/clients/admin-messages.ts';
 import { addBroker, brokerConfigOf } from '../harness/clients/brokers.ts';
-import { shared, startMember } from '../harness/clients/group-member.ts';
-import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
-import { verifyLoad, startLoad } from '../harness/clients/load.ts';
+import { shared, startMember, type GroupMember } from '../harness/clients/group-member.ts';
+import { metadataOf, produceLines, readAll, type KcatMetadata } from '../harness/clients/kcat.ts';
+import { verifyLoad, startLoad, type LoadRow } from '../harness/clients/load.ts';
 import { milena, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { readProperties, writeProperties } from '../harness/properties.ts';
@@ -35,12 +38,12 @@ const boundMs = 240_000;
 const limits = ['--max-moves', '2', '--throttle', '5000000'];
 
 /** Runs a `milena` command against the gateway. */
-function admin(cluster: Cluster, args, { anyExit = false } = {}) {
-  const address = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
+function admin(cluster: Cluster, args: readonly string[], { anyExit = false } = {}) {
+  const address = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
   return runCommand(process.execPath, [milena, ...args, '--admin-server', address], { timeoutMs: boundMs, anyExit });
 }
 
-const planOf = async (cluster: Cluster) =>
+const planOf = async (cluster: Cluster): Promise<Json<BalancePlan> & { moves: Json<PlannedMove>[] }> =>
   JSON.parse((await admin(cluster, ['cluster', 'balance', '-o', 'json'])).stdout);
 
 /** Moves broker 2 to rack b, and creates the topics. */
@@ -67,33 +70,40 @@ async function prepare(cluster: Cluster) {
 }
 
 /** Runs a command that follows a balance, and kills the active controller while some but not all moves have completed. */
-async function withFailover(cluster: Cluster, args, reason: string) {
-  const current = async () => (await gatewayCaller(cluster)('BalanceService/GetBalance')).balance;
+async function withFailover(cluster: Cluster, args: readonly string[], reason: string) {
+  const current = async () => (await gatewayCaller(cluster)('BalanceService/GetBalance', {})).balance;
   const command = admin(cluster, args);
   const begun = until(`a move of ${reason} to complete`, boundMs, async () => {
     const balance = await current();
-    return balance?.reason === reason && balance.state === 'STATE_RUNNING' && balance.completedMoveCount > 0 && balance;
+    return (
+      balance?.reason === reason && balance.state === 'STATE_RUNNING' && balance.completedMoveCount! > 0 && balance
+    );
   });
   const before = await Promise.race([begun, command.then(() => undefined)]);
   expect(before !== undefined, `milena ${args.join(' ')} ended before the controller could be killed`);
-  const { quorum } = await gatewayCaller(cluster)('QuorumService/GetQuorum');
-  const active = quorum.leaderId;
+  const { quorum } = await gatewayCaller(cluster)('QuorumService/GetQuorum', {});
+  const active = quorum!.leaderId!;
   await cluster.kill9('controller', active);
   const atKill = await gatewayCaller(cluster)('BalanceService/GetBalance', {
     readConsistency: 'READ_CONSISTENCY_STALE',
   });
-  expect(atKill.balance.state === 'STATE_RUNNING', `the balance was ${atKill.balance.state} when the controller died`);
+  expect(
+    atKill.balance!.state === 'STATE_RUNNING',
+    `the balance was ${atKill.balance!.state} when the controller died`,
+  );
   cluster.restart('controller', active);
   const { stderr } = await command;
   expect(/^100% /m.test(stderr), `no progress line reached 100%:\n${stderr}`);
-  return `controller ${active} killed after ${atKill.balance.completedMoveCount} of ${atKill.balance.moveCount} moves`;
+  return `controller ${active} killed after ${atKill.balance!.completedMoveCount} of ${atKill.balance!.moveCount} moves`;
 }
 
 /** Checks racks, counts and ISRs as a Kafka client sees them, and that the next plan is empty. Returns the totals. */
 async function checkPlacement(cluster: Cluster, ids: number[]) {
   const { topics } = await metadataOf(cluster.listener('broker', 3, 'PLAINTEXT'));
-  const lists = (some) => some.flatMap((each) => each.partitions.map(({ replicas }) => replicas.map(({ id }) => id)));
-  const counts = (some) => ids.map((id) => lists(some).filter((replicas) => replicas.includes(id)).length);
+  const lists = (some: KcatMetadata['topics']) =>
+    some.flatMap((each) => each.partitions.map(({ replicas }) => replicas.map(({ id }) => id)));
+  const counts = (some: KcatMetadata['topics']) =>
+    ids.map((id) => lists(some).filter((replicas) => replicas.includes(id)).length);
   expect(
     topics.some((each) => each.topic === '__consumer_offsets'),
     'the internal topic is not part of the check',
@@ -153,11 +163,11 @@ async function maintain(cluster: Cluster) {
   );
   await admin(cluster, ['broker', 'maintenance', '4', '--off']);
   await admin(cluster, ['topic', 'set-replication-factor', single.topic, '2', '--wait']);
-  const [broker] = JSON.parse((await admin(cluster, maintenance)).stdout);
+  const [broker]: [Json<Broker>] = JSON.parse((await admin(cluster, maintenance)).stdout);
   expect(broker.leaderCount === 0 && broker.mode === 'MODE_MAINTENANCE', `broker 4 is ${JSON.stringify(broker)}`);
 }
 
-async function checkRecords(cluster: Cluster, rows, members) {
+async function checkRecords(cluster: Cluster, rows: readonly LoadRow[], members: readonly GroupMember[]) {
   const bootstrap = cluster.listener('broker', 3, 'PLAINTEXT');
   const failed = rows.filter(({ error }) => error !== undefined);
   expect(failed.length === 0, `${failed.length} records failed, the first with ${failed[0]?.error}`);
@@ -172,7 +182,7 @@ async function checkRecords(cluster: Cluster, rows, members) {
 export async function run(note: Note, { startCluster }: CaseContext) {
   const set = ['broker.rack=a', 'offsets.topic.num.partitions=20', 'offsets.topic.replication.factor=3'];
   const cluster = await startCluster({ gateways: 1, set, readyWithinMs: boundMs });
-  const clients = [];
+  const clients: { kill: () => unknown }[] = [];
   try {
     await prepare(cluster);
     const { bootstrap } = cluster;

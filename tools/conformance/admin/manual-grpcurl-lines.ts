@@ -32,18 +32,18 @@ async function reflectedMethods(address: string) {
 
 export async function run(note: Note) {
   const only = process.env.ADMIN_API_SECTION?.split(',');
-  const isSelected = (name) => only?.includes(name) ?? true;
+  const isSelected = (name: string) => only?.includes(name) ?? true;
   const sections = readPage().filter((section) => isSelected(section.title));
   expect(sections.length > 0, `${pagePath} has no commands in the sections ${only}`);
   const cluster = await startExampleCluster();
   try {
     await createExamples(cluster);
-    const problems = [];
+    const problems: string[] = [];
     for (const section of sections)
       await runSection(cluster, section).catch((error) => problems.push(`${section.title}: ${error.message}`));
     const commands = sections.flatMap((section) => section.commands);
-    const reflected = await reflectedMethods(cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC'));
-    const methods = reflected.filter((method) => isSelected(method.split('/')[0]));
+    const reflected = await reflectedMethods(cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC'));
+    const methods = reflected.filter((method) => isSelected(method.split('/')[0]!));
     const missing = methods.filter((method) => !commands.some((command) => command.method === method));
     if (missing.length > 0) problems.push(`no grpcurl command for ${missing.join(', ')}`);
     expect(problems.length === 0, `${pagePath}:\n${problems.join('\n\n')}`);

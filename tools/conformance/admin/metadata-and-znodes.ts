@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
-import { startKazoo } from '../harness/clients/kazoo.ts';
+import type { CliOutput } from '../harness/clients/cli-outputs.ts';
+import { startKazoo, type KazooSession } from '../harness/clients/kazoo.ts';
 import { milena, startCluster, type Cluster } from '../harness/cluster.ts';
 import { capture, expect, run as runCommand, until } from '../harness/process.ts';
 
@@ -18,24 +19,28 @@ export const covers = [
 ];
 
 const withinMs = 90_000;
-const same = (what: string, actual, expected) =>
+const same = (what: string, actual: unknown, expected: unknown) =>
   expect(JSON.stringify(actual) === JSON.stringify(expected), `${what}: ${JSON.stringify(actual)}`);
 
 /** Runs `milena` against the gateway. */
 function commandLine(cluster: Cluster) {
-  const gateway = ['--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC')];
-  const attempt = (...args) => runCommand(process.execPath, [milena, ...args, ...gateway], { anyExit: true });
+  const gateway = ['--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC')];
+  const attempt = (...args: string[]) => runCommand(process.execPath, [milena, ...args, ...gateway], { anyExit: true });
   const text = async (...args: string[]) => {
     const { code, stdout, stderr } = await attempt(...args);
     expect(code === 0, `milena ${args.join(' ')}: ${stderr}`);
     return stdout;
   };
-  const json = async (...args: string[]) => JSON.parse(await text(...args, '-o', 'json'));
+  const json = async <const Args extends readonly string[]>(...args: Args): Promise<CliOutput<Args>> =>
+    JSON.parse(await text(...args, '-o', 'json'));
   return { gateway, attempt, text, json };
 }
 
-async function checkZnodes({ json, text }, clients, shims: number[]) {
-  const [holder, waiter] = clients;
+type CommandLine = ReturnType<typeof commandLine>;
+
+async function checkZnodes({ json, text }: CommandLine, clients: readonly KazooSession[], shims: number[]) {
+  const holder = clients[0]!;
+  const waiter = clients[1]!;
   await holder.result('create', '/locks');
   await holder.result('ephemeral', '/locks/one');
   await holder.result('children', '/locks', { watch: true });
@@ -44,8 +49,8 @@ async function checkZnodes({ json, text }, clients, shims: number[]) {
   const ids = [await holder.result('session'), await waiter.result('session')];
 
   const znode = await json('znode', 'get', '/locks/one');
-  same('the znode', [znode.data, znode.stat.czxid, znode.stat.ephemeralOwner], ['eA==', `${stat.czxid}`, ids[0]]);
-  expect((await text('znode', 'list', '/locks')).includes(ids[0]), 'znode list shows the owner');
+  same('the znode', [znode.data, znode.stat!.czxid, znode.stat!.ephemeralOwner], ['eA==', `${stat!.czxid}`, ids[0]]);
+  expect((await text('znode', 'list', '/locks')).includes(ids[0]!), 'znode list shows the owner');
   const sessions = await until('both shims to report their client', withinMs, async () => {
     const listed = await json('znode', 'sessions');
     return listed.every(({ clientAddress }) => /:\d+$/.test(clientAddress)) && listed;
@@ -62,11 +67,11 @@ async function checkZnodes({ json, text }, clients, shims: number[]) {
     { path: '/locks', kind: 'KIND_CHILD', sessionId: ids[0], shimId: shims[0] },
     { path: '/locks/one', kind: 'KIND_DATA', sessionId: ids[1], shimId: shims[1] },
   ]);
-  return { czxid: stat.czxid, session: ids[0] };
+  return { czxid: stat!.czxid!, session: ids[0] };
 }
 
 /** Checks that `tail --follow` prints a change that is made after the active controller was killed. */
-async function checkFollow(cluster: Cluster, { gateway }, client) {
+async function checkFollow(cluster: Cluster, { gateway }: CommandLine, client: KazooSession) {
   const tail = spawn(process.execPath, [milena, 'metadata', 'tail', '-f', ...gateway]);
   let printed = '';
   for (const stream of [tail.stdout, tail.stderr]) stream.on('data', (chunk) => (printed += chunk));
@@ -84,7 +89,7 @@ async function checkFollow(cluster: Cluster, { gateway }, client) {
   }
 }
 
-async function checkTrimmed({ attempt, text }, client) {
+async function checkTrimmed({ attempt, text }: CommandLine, client: KazooSession) {
   let count = 0;
   const stderr = await until('retention to delete offset 0', 180_000, async () => {
     for (const end = count + 100; count < end; count++) await client.request('create', `/locks/filler-${count}`);
@@ -108,22 +113,22 @@ export async function run() {
     'metadata.max.retention.bytes=0',
   ];
   const cluster = await startCluster({ brokers: 1, gateways: 1, shims: 2, set, readyWithinMs: 180_000 });
-  const clients = [];
+  const clients: KazooSession[] = [];
   try {
     const cli = commandLine(cluster);
     const shims = cluster.ids('zookeeper');
     for (const id of shims)
       clients.push(await startKazoo(cluster.listener('zookeeper', id, 'ZOOKEEPER'), { timeoutMs: 30_000 }));
     const { czxid, session } = await checkZnodes(cli, clients, shims);
-    await clients[0].result('stop');
+    await clients[0]!.result('stop');
     same(
       'why',
       (await cli.json('why', 'znode:/locks/one')).map(({ record }) => record.summary),
       ['Znode /locks/one was created.', `ZooKeeper session ${session} ended.`],
     );
-    expect((await cli.text('metadata', 'at', `${czxid - 1}`)).includes('"/locks/one"'), 'the past state has the lock');
-    await checkFollow(cluster, cli, clients[1]);
-    await checkTrimmed(cli, clients[1]);
+    expect((await cli.text('metadata', 'at', `${czxid! - 1}`)).includes('"/locks/one"'), 'the past state has the lock');
+    await checkFollow(cluster, cli, clients[1]!);
+    await checkTrimmed(cli, clients[1]!);
   } finally {
     for (const client of clients) client.kill();
     await cluster.stop();

@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
+import type { AdminMethod, AdminRequest } from '../harness/clients/admin-messages.ts';
 import { metadataOf } from '../harness/clients/kcat.ts';
 import { milena, milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
 import { expect, run as execute, until } from '../harness/process.ts';
@@ -22,18 +23,23 @@ export const covers = [
 
 const withinMs = 120_000;
 /** The services by node id. Machines a and b have a supervisor, and machine c has two separate brokers. */
-const SERVICES = {
+const SERVICES: Record<number, { machine: string; count: number }> = {
   1: { machine: 'a', count: 2 },
   2: { machine: 'b', count: 2 },
   3: { machine: 'c', count: 1 },
   4: { machine: 'c', count: 1 },
 };
 
-const gatewayOf = (cluster: Cluster, name: string) => cluster.listener('gateway', cluster.ids('gateway')[0], name);
-const call = (cluster: Cluster, method: string, request = {}) =>
+const gatewayOf = (cluster: Cluster, name: string) => cluster.listener('gateway', cluster.ids('gateway')[0]!, name);
+const call = <Method extends AdminMethod>(cluster: Cluster, method: Method, request: AdminRequest<Method>) =>
   adminCallers['JSON over HTTP']({ http: gatewayOf(cluster, 'HTTP') })(method, request);
-const brokersOf = async (cluster: Cluster) => (await call(cluster, 'BrokerService/ListBrokers')).brokers ?? [];
-const argvOf = (cluster: Cluster, args) => [milena, ...args, '--admin-server', gatewayOf(cluster, 'GRPC')];
+const brokersOf = async (cluster: Cluster) => (await call(cluster, 'BrokerService/ListBrokers', {})).brokers ?? [];
+const argvOf = (cluster: Cluster, args: readonly string[]) => [
+  milena,
+  ...args,
+  '--admin-server',
+  gatewayOf(cluster, 'GRPC'),
+];
 
 /** Runs a command, checks its exit code, and checks that its output matches `pattern`. */
 async function expectCommand(cluster: Cluster, line: string, code: number, pattern: RegExp) {
@@ -46,7 +52,7 @@ async function expectCommand(cluster: Cluster, line: string, code: number, patte
 }
 
 function isFree(port: number) {
-  return new Promise((resolve) => {
+  return new Promise<boolean>((resolve) => {
     const server = createServer().once('error', () => resolve(false));
     server.listen(port, () => server.close(() => resolve(true)));
   });
@@ -61,7 +67,7 @@ async function freePortStep(cluster: Cluster, id: number) {
     if ((await Promise.all(ports.map((port) => isFree(port + step)))).every(Boolean)) return step;
 }
 
-async function restartService(cluster: Cluster, id: number, { machine, count } = SERVICES[id]) {
+async function restartService(cluster: Cluster, id: number, { machine, count } = SERVICES[id]!) {
   cluster.signal('broker', id, 'SIGTERM');
   await cluster.exited('broker', id, withinMs);
   const settings = [
@@ -92,12 +98,14 @@ async function restartCheck(cluster: Cluster) {
     placements: [{ partitionIndex: 0, replicaIds: [1, 1001, 2] }],
   });
   await until('the reassignment', withinMs, async () => {
-    const [{ replicas }] = (await metadataOf(cluster.bootstrap, 'shared')).topics[0].partitions;
+    const { replicas } = (await metadataOf(cluster.bootstrap, 'shared')).topics[0]!.partitions[0]!;
     return `${replicas.map(({ id }) => id)}` === '1,1001,2';
   });
   await expectCommand(cluster, 'broker restart-check 1001', 1, /topics\/shared.*nodes 1, 1001 must not stop now/s);
   await expectCommand(cluster, 'broker restart-check --machine a', 1, /machine a \(nodes 1, 1001\) must not stop now/);
-  const page = JSON.parse(await (await fetch(`http://${cluster.monitor('broker', 1)}/restart-check`)).text());
+  const page: { safe: boolean; nodeIds: number[] } = JSON.parse(
+    await (await fetch(`http://${cluster.monitor('broker', 1)}/restart-check`)).text(),
+  );
   expect(!page.safe && `${page.nodeIds}` === '1,1001', `/restart-check of the supervisor: ${JSON.stringify(page)}`);
   await expectCommand(cluster, 'broker restart-check 3 --wait', 0, /Node 3 may stop/);
   await expectCommand(cluster, 'broker restart-check --machine x', 3, /the known machines are a, b, c/);
@@ -108,26 +116,26 @@ async function restartCheck(cluster: Cluster) {
  * Runs a rolling restart of the brokers, and returns the ids for which it ran its command. The command only records the
  * id, and this function restarts the service. The CLI is killed and resumed while the first service restarts.
  */
-async function rollingRestart(cluster: Cluster, options, services = SERVICES) {
+async function rollingRestart(cluster: Cluster, options: readonly string[], services = SERVICES) {
   const file = join(cluster.data, 'restarts');
   writeFileSync(file, '');
   const command = ['cluster', 'rolling-restart', '--role', 'broker', '--exec', `echo {id} >> ${file}`, ...options];
   const argv = argvOf(cluster, [...command, '--state-file', `${file}.json`]);
   let output = '';
-  const start = (more) => {
+  const start = (more: readonly string[]) => {
     const child = spawn(process.execPath, [...argv, ...more], { stdio: ['ignore', 'ignore', 'pipe'] });
     child.stderr.on('data', (chunk) => (output += chunk));
     return child;
   };
   let cli = start([]);
-  const restarted = [];
+  const restarted: number[] = [];
   try {
     await until('the rolling restart to end', 2 * withinMs, async () => {
       const id = readFileSync(file, 'utf8').split('\n').slice(0, -1).map(Number)[restarted.length];
       if (id === undefined) return cli.exitCode !== null;
       const { partitions } = await call(cluster, 'TopicService/ListPartitions', { parent: 'topics/orders' });
       expect(
-        partitions.every(({ isrIds }) => isrIds.length === 3),
+        partitions!.every(({ isrIds }) => isrIds!.length === 3),
         `an ISR is incomplete when service ${id} restarts`,
       );
       await restartService(cluster, id, services[id]);

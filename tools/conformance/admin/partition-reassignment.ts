@@ -22,7 +22,7 @@ const boundMs = 60_000;
 /** The partitions of a topic as kcat sees them, by index: leader, replicas and ISR as ids. */
 async function partitionsOf(cluster: Cluster, name: string) {
   const { topics } = await metadataOf(cluster.bootstrap, name);
-  const partitions = topics[0].partitions.map(({ partition, leader, replicas, isrs }) => ({
+  const partitions = topics[0]!.partitions.map(({ partition, leader, replicas, isrs }) => ({
     partition,
     leader,
     replicas: replicas.map(({ id }) => id),
@@ -31,8 +31,12 @@ async function partitionsOf(cluster: Cluster, name: string) {
   return partitions.sort((left, right) => left.partition - right.partition);
 }
 
+/** The replicas of each partition. */
+type Plan = Record<string, number[]>;
+type BrokerIds = readonly [number, number, number, number];
+
 /** kafka-reassign-partitions with a plan: lists of brokers by partition. */
-async function reassign(cluster: Cluster, action: string, plan, ...args: string[]) {
+async function reassign(cluster: Cluster, action: string, plan: Plan, ...args: string[]) {
   const partitions = Object.entries(plan).map(([partition, replicas]) => ({
     topic,
     partition: Number(partition),
@@ -52,15 +56,15 @@ async function reassign(cluster: Cluster, action: string, plan, ...args: string[
 
 const listReassignments = (cluster: Cluster) => kafkaTool('kafka-reassign-partitions', cluster.bootstrap, '--list');
 
-async function create(cluster: Cluster, name: string, replicas, ...args: string[]) {
+async function create(cluster: Cluster, name: string, replicas: readonly number[][], ...args: string[]) {
   const assignment = replicas.map((ids) => ids.join(':')).join(',');
   const { bootstrap } = cluster;
   await kafkaTool('kafka-topics', bootstrap, '--create', '--topic', name, '--replica-assignment', assignment, ...args);
 }
 
 /** Moves all replicas of one partition, removes and adds replicas of others, and waits for completion. */
-async function moves(cluster: Cluster, [a, b, c, d]) {
-  const plan = { 0: [d, b, c], 1: [b, c], 2: [a, b, c, d] };
+async function moves(cluster: Cluster, [a, b, c, d]: BrokerIds) {
+  const plan: Plan = { 0: [d, b, c], 1: [b, c], 2: [a, b, c, d] };
   const executed = await reassign(cluster, 'execute', plan);
   expect(executed.includes('Successfully started partition reassignments'), `execute printed:\n${executed}`);
   await until('the reassignments to complete', boundMs, async () =>
@@ -71,7 +75,7 @@ async function moves(cluster: Cluster, [a, b, c, d]) {
     expect(verified.includes(`${topic}-${partition} is completed`), `verify printed:\n${verified}`);
   }
   for (const { partition, leader, replicas, isr } of await partitionsOf(cluster, topic)) {
-    const wanted = plan[partition];
+    const wanted = plan[partition]!;
     expect(replicas.join() === wanted.join(), `replicas of partition ${partition} are ${replicas}, not ${wanted}`);
     expect(isr.join() === [...wanted].sort().join(), `ISR of partition ${partition} is ${isr}`);
     expect(wanted.includes(leader), `partition ${partition} is led by ${leader}`);
@@ -79,7 +83,7 @@ async function moves(cluster: Cluster, [a, b, c, d]) {
 }
 
 /** A reassignment to an offline broker stays in progress and can be cancelled. */
-async function cancels(cluster: Cluster, [a, b, c]) {
+async function cancels(cluster: Cluster, [a, b, c]: BrokerIds) {
   const before = await partitionsOf(cluster, topic);
   await cluster.kill9('broker', a);
   await until(`broker ${a} to be fenced`, boundMs, async () => {
@@ -96,7 +100,7 @@ async function cancels(cluster: Cluster, [a, b, c]) {
   const cancelled = await reassign(cluster, 'cancel', { 1: [a, b, c] }, '--preserve-throttles');
   expect(cancelled.includes('Successfully cancelled partition reassignment'), `cancel printed:\n${cancelled}`);
   const [, after] = await partitionsOf(cluster, topic);
-  expect(after.replicas.join() === before[1].replicas.join(), `after the cancel replicas are ${after.replicas}`);
+  expect(after!.replicas.join() === before[1]!.replicas.join(), `after the cancel replicas are ${after!.replicas}`);
   expect(
     (await listReassignments(cluster)).includes('No partition reassignments found'),
     'a reassignment is still in progress',
@@ -106,14 +110,14 @@ async function cancels(cluster: Cluster, [a, b, c]) {
 }
 
 /** Checks preferred leader election, and a requested unclean election for a partition whose only ISR member is down. */
-async function elections(cluster: Cluster, [a, , , d]) {
+async function elections(cluster: Cluster, [a, , , d]: BrokerIds) {
   const elect = (...args: string[]) =>
     kafkaTool('kafka-leader-election', cluster.bootstrap, '--election-type', ...args);
   await create(cluster, 'fragile', [[d, a]], '--config', 'min.insync.replicas=1');
   await create(cluster, 'careful', [[a, d]], '--config', 'min.insync.replicas=2');
   await cluster.kill9('broker', a);
   await until('fragile without its second replica', boundMs, async () => {
-    const [{ isr }] = await partitionsOf(cluster, 'fragile');
+    const { isr } = (await partitionsOf(cluster, 'fragile'))[0]!;
     return isr.join() === `${d}`;
   });
   const described = await kafkaTool('kafka-topics', cluster.bootstrap, '--describe', '--topic', 'careful');
@@ -123,18 +127,18 @@ async function elections(cluster: Cluster, [a, , , d]) {
   cluster.restart('broker', a);
   await cluster.inEveryIsr(topic, a, boundMs);
   const lost = await until('fragile without its dead leader', boundMs, async () => {
-    const [found] = await partitionsOf(cluster, 'fragile');
+    const found = (await partitionsOf(cluster, 'fragile'))[0]!;
     return found.leader !== d && found;
   });
   expect(lost.leader === -1, `fragile is led by ${lost.leader} although only broker ${d} has its records`);
   const forced = await elect('unclean', '--topic', 'fragile', '--partition', '0');
   expect(forced.includes('Successfully completed leader election (UNCLEAN)'), `unclean printed:\n${forced}`);
-  const [found] = await partitionsOf(cluster, 'fragile');
+  const found = (await partitionsOf(cluster, 'fragile'))[0]!;
   expect(found.leader === a, `fragile is led by ${found.leader}`);
   cluster.restart('broker', d);
   for (const name of [topic, 'fragile', 'careful']) await cluster.inEveryIsr(name, d, boundMs);
   await cluster.inEveryIsr('careful', a, boundMs);
-  const [{ leader: stand }] = await partitionsOf(cluster, topic);
+  const { leader: stand } = (await partitionsOf(cluster, topic))[0]!;
   expect(stand !== d, `broker ${d} leads partition 0 although it was away`);
   const preferred = await elect('preferred', '--all-topic-partitions');
   expect(preferred.includes('Successfully completed leader election (PREFERRED)'), `preferred printed:\n${preferred}`);
@@ -164,8 +168,9 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ brokers: 4 });
   let load;
   try {
-    const ids = cluster.ids('broker');
-    const [a, b, c, d] = ids;
+    const [a, b, c, d] = cluster.ids('broker');
+    expect(a !== undefined && b !== undefined && c !== undefined && d !== undefined, 'fewer than four brokers');
+    const ids = [a, b, c, d] as const;
     await create(cluster, topic, [
       [a, b, c],
       [b, c, a],
@@ -184,7 +189,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const logDirs = await kafkaTool('kafka-log-dirs', cluster.bootstrap, '--describe', '--broker-list', `${d}`);
     expect(logDirs.includes(`"partition":"${topic}-0"`), `kafka-log-dirs printed:\n${logDirs}`);
     const listed = await milenaJson('topic', 'describe', topic, '--bootstrap-server', cluster.bootstrap);
-    expect([listed].flat()[0].partitions.length === 3, 'milena does not describe three partitions');
+    expect([listed].flat()[0]!.partitions.length === 3, 'milena does not describe three partitions');
     const acknowledgedRecords = await load.stop();
     note(verifyLoad(acknowledgedRecords, await readAll(cluster.bootstrap, topic)));
   } finally {

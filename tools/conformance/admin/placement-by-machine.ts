@@ -27,7 +27,7 @@ export const covers = [
 
 const BOUND_MS = 120_000;
 /** The machine of each broker, by id. All brokers start on the first one. */
-const MACHINES = { 1: 'm1', 2: 'm1', 3: 'm2', 4: 'm3' };
+const MACHINES: Record<number, string> = { 1: 'm1', 2: 'm1', 3: 'm2', 4: 'm3' };
 
 /** Broker 1 never stops. */
 const addressOf = (cluster: Cluster) => cluster.listener('broker', 1, 'PLAINTEXT');
@@ -44,7 +44,7 @@ async function expectRejected(cluster: Cluster, name: string) {
 async function expectSpread(cluster: Cluster, name: string) {
   const partitions = await until(`topic ${name} in the metadata`, BOUND_MS, async () => {
     const [topic] = (await metadataOf(addressOf(cluster), name)).topics;
-    return topic?.partitions.length > 0 && topic.partitions;
+    return topic !== undefined && topic.partitions.length > 0 && topic.partitions;
   });
   for (const { partition, replicas } of partitions) {
     const machines = replicas.map(({ id }) => MACHINES[id]).sort();
@@ -66,7 +66,7 @@ async function start(cluster: Cluster, id: number) {
 async function moveToOwnMachine(cluster: Cluster, id: number) {
   await stopNode(cluster, 'broker', id);
   const config = brokerConfigOf(cluster, id);
-  writeProperties(config, { ...readProperties(config), 'broker.machine.id': MACHINES[id] });
+  writeProperties(config, { ...readProperties(config), 'broker.machine.id': MACHINES[id]! });
   await start(cluster, id);
 }
 
@@ -106,8 +106,8 @@ async function repairManualAssignment(cluster: Cluster) {
   const untilReport = (codes: string) => operated.untilFindings(`[${codes}]`, (all) => `${all.map(label)}` === codes);
   await operated.createTopic('manual', [[1, 2, 3]]);
   await operated.produce('manual', 10);
-  const [finding] = await untilReport('REPLICAS_SHARE_MACHINE');
-  const metrics = await fetchFrom(cluster.monitor('controller', cluster.ids('controller')[0]), '/metrics');
+  const finding = (await untilReport('REPLICAS_SHARE_MACHINE'))[0]!;
+  const metrics = await fetchFrom(cluster.monitor('controller', cluster.ids('controller')[0]!), '/metrics');
   match(await metrics.text(), /^milena_controller_shared_machine_partitions(\{.*\})? 1$/m);
   await operated.follow(finding, /--execute/);
   await untilReport('');

@@ -21,7 +21,7 @@ export async function run(_note: Note, { startCluster }: CaseContext) {
   const command = (verb: string, ...args: string[]) =>
     milenaJson('topic', verb, topic, ...args, '--bootstrap-server', cluster.bootstrap);
   const replicas = async () => {
-    const [{ partitions }] = (await metadataOf(cluster.bootstrap, topic)).topics;
+    const { partitions } = (await metadataOf(cluster.bootstrap, topic)).topics[0]!;
     const ordered = partitions.sort((left, right) => left.partition - right.partition);
     return ordered.map((partition) => partition.replicas.map(({ id }) => id));
   };
@@ -37,7 +37,7 @@ export async function run(_note: Note, { startCluster }: CaseContext) {
     });
 
     await command('reassign', '0=1,2,3', '1=3,2', '--wait');
-    await until('broker 1 to lose partition 1', boundMs, async () => (await replicas())[1].join() === '3,2');
+    await until('broker 1 to lose partition 1', boundMs, async () => (await replicas())[1]!.join() === '3,2');
     equal((await readAll(cluster.bootstrap, topic)).length, records);
 
     // This reassignment lowers the replication factor, so it waits for broker 2.
@@ -46,7 +46,7 @@ export async function run(_note: Note, { startCluster }: CaseContext) {
     await until('the new partition', boundMs, async () => (await replicas()).length === 3);
     const [moving, , added] = await replicas();
     deepStrictEqual(moving, [3, 2, 1]);
-    deepStrictEqual(added.sort(), [1, 3]);
+    deepStrictEqual(added!.sort(), [1, 3]);
   } finally {
     await cluster.stop();
   }

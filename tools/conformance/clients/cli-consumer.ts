@@ -21,7 +21,7 @@ const settleMs = 120_000;
 /** For what takes a second or less on an idle machine, and must not wait for a request timeout of 30 s. */
 const promptMs = 5_000;
 
-function kafkajsClient({ bootstrap }) {
+function kafkajsClient({ bootstrap }: Cluster) {
   const retry = { retries: 30, maxRetryTime: 1_000 };
   return new kafkajs.Kafka({
     ...kafkajsSecurity(),
@@ -31,7 +31,7 @@ function kafkajsClient({ bootstrap }) {
   });
 }
 
-async function createTopic(cluster: Cluster, topic: string, replicaLists) {
+async function createTopic(cluster: Cluster, topic: string, replicaLists: readonly number[][]) {
   const admin = kafkajsClient(cluster).admin();
   await admin.connect();
   const replicaAssignment = replicaLists.map((replicas, partition) => ({ partition, replicas }));
@@ -44,7 +44,7 @@ async function createTopic(cluster: Cluster, topic: string, replicaLists) {
   });
 }
 
-function startConsumer(name: string, args) {
+function startConsumer(name: string, args: readonly string[]) {
   const child = spawn(process.execPath, [milena, 'consume', ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
   const consumer = { name, child, stdout: '', stderr: '', isClosed: false };
   child.stdout.on('data', (chunk) => (consumer.stdout += chunk));
@@ -53,10 +53,12 @@ function startConsumer(name: string, args) {
   return consumer;
 }
 
-const linesOf = ({ stdout }) => stdout.split('\n').slice(0, -1);
+type CliConsumer = ReturnType<typeof startConsumer>;
+
+const linesOf = ({ stdout }: CliConsumer) => stdout.split('\n').slice(0, -1);
 
 /** Produces the values with themselves as keys, and waits until every consumer has printed them. */
-async function produceAndRead({ bootstrap }, topic: string, values: string[], consumers) {
+async function produceAndRead({ bootstrap }: Cluster, topic: string, values: string[], consumers: CliConsumer[]) {
   await produceLines(bootstrap, topic, values.map((value) => `${value}:${value}\n`).join(''), { isKeyed: true });
   for (const consumer of consumers)
     await until(`the consumer ${consumer.name} to print all records`, settleMs, () => {
@@ -66,14 +68,14 @@ async function produceAndRead({ bootstrap }, topic: string, values: string[], co
 }
 
 /** Sends SIGINT, and expects a prompt exit with code 0. */
-async function interrupt(consumer) {
+async function interrupt(consumer: CliConsumer) {
   consumer.child.kill('SIGINT');
   await until(`the consumer ${consumer.name} to exit after SIGINT`, promptMs, () => consumer.isClosed);
   expect(consumer.child.exitCode === 0, `the consumer ${consumer.name} exited with ${consumer.child.exitCode}`);
 }
 
 /** The reader of the output exits right after the first record, before the first periodic commit. */
-async function checkClosedPipe(cluster: Cluster, consumers) {
+async function checkClosedPipe(cluster: Cluster, consumers: CliConsumer[]) {
   const topic = 'pipe';
   await createTopic(cluster, topic, assignments.slice(0, 1));
   await produceLines(cluster.bootstrap, topic, 'read\n');
@@ -83,23 +85,24 @@ async function checkClosedPipe(cluster: Cluster, consumers) {
   consumer.child.stdout.destroy();
   await produceLines(cluster.bootstrap, topic, 'unread\n');
   await until('the consumer to exit after its pipe closed', settleMs, () => consumer.isClosed);
-  const [{ state, offsets }] = await milenaJson('group', 'describe', topic, '-b', cluster.bootstrap);
+  const { state, offsets } = (await milenaJson('group', 'describe', topic, '-b', cluster.bootstrap))[0]!;
   const outcome = `exit code ${consumer.child.exitCode}, group ${state}, committed offset ${offsets[0]?.committed}`;
   expect(outcome === 'exit code 0, group Empty, committed offset 1', `after a closed pipe: ${outcome}`);
 }
 
 /** Broker 3 hangs. Its partition of one topic goes offline, and its partition of another topic moves to broker 2. */
-async function checkHungBroker(cluster: Cluster, consumers, note: Note) {
+async function checkHungBroker(cluster: Cluster, consumers: CliConsumer[], note: Note) {
   await createTopic(cluster, 'single', [[1], [3]]);
   await createTopic(cluster, 'moving', [[3, 2, 1]]);
-  const address = (await metadataOf(cluster.bootstrap, 'single')).brokers.find(({ id }) => id === 1).name;
+  const address = (await metadataOf(cluster.bootstrap, 'single')).brokers.find(({ id }) => id === 1)!.name;
   const produce = (topic: string, partition: string, value: string) =>
     runCommand(process.execPath, [milena, 'produce', topic, '-p', partition, '-b', address], { input: value });
   const start = (name: string, ...args: string[]) =>
-    consumers[consumers.push(startConsumer(name, [...args, '-b', address])) - 1];
-  const printed = (consumer, value: string, withinMs: number) =>
+    consumers[consumers.push(startConsumer(name, [...args, '-b', address])) - 1]!;
+  const printed = (consumer: CliConsumer, value: string, withinMs: number) =>
     until(`the consumer ${consumer.name} to print ${value}`, withinMs, () => linesOf(consumer).includes(value));
-  const [running, interrupted] = ['running', 'interrupted'].map((name) => start(name, 'single', 'moving'));
+  const running = start('running', 'single', 'moving');
+  const interrupted = start('interrupted', 'single', 'moving');
   await produce('single', '1', 'before');
   for (const consumer of [running, interrupted]) await printed(consumer, 'before', settleMs);
 
@@ -136,12 +139,12 @@ async function checkHungBroker(cluster: Cluster, consumers, note: Note) {
  * Kills the only bootstrap server of two consumers, which also coordinates the group. The member of the group starts at
  * the end of the empty topic, and must not skip to the new end when it reconnects.
  */
-async function checkFailover(cluster: Cluster, started, note: Note) {
+async function checkFailover(cluster: Cluster, started: CliConsumer[], note: Note) {
   const topic = 'orders';
   const group = 'billing';
   await createTopic(cluster, topic, assignments);
   const victim = await coordinatorOf(cluster, group);
-  const address = (await metadataOf(cluster.bootstrap, topic)).brokers.find(({ id }) => id === victim).name;
+  const address = (await metadataOf(cluster.bootstrap, topic)).brokers.find(({ id }) => id === victim)!.name;
   const alone = startConsumer('without a group', [topic, '-b', address]);
   const consumers = [alone, startConsumer('in a group', [topic, '-b', address, '--group', group, '--offset', 'end'])];
   started.push(...consumers);
@@ -161,7 +164,7 @@ async function checkFailover(cluster: Cluster, started, note: Note) {
 }
 
 /** Without any reachable broker, the consumers exit with the connection error of a fetch, or of a pending commit. */
-async function checkOutage(cluster: Cluster, consumers) {
+async function checkOutage(cluster: Cluster, consumers: CliConsumer[]) {
   for (const id of cluster.ids('broker')) if (cluster.isAlive('broker', id)) cluster.signal('broker', id, 'SIGKILL');
   for (const consumer of consumers) {
     await until(`the consumer ${consumer.name} to exit`, settleMs, () => consumer.isClosed);
@@ -177,7 +180,7 @@ async function checkOutage(cluster: Cluster, consumers) {
 
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 3, set: ['group.initial.rebalance.delay.ms=0'] });
-  const consumers = [];
+  const consumers: CliConsumer[] = [];
   try {
     await checkClosedPipe(cluster, consumers);
     await checkHungBroker(cluster, consumers, note);

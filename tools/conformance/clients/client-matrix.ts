@@ -1,8 +1,8 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { behaviours } from '../harness/client-matrix/behaviours.ts';
+import { behaviours, type WrittenValues } from '../harness/client-matrix/behaviours.ts';
 import { clients } from '../harness/client-matrix/clients.ts';
-import { startClient } from '../harness/client-matrix/conversation.ts';
-import { comparePage, startMatrix } from '../harness/client-matrix/matrix.ts';
+import { startClient, type RunningClient } from '../harness/client-matrix/conversation.ts';
+import { comparePage, startMatrix, type Matrix } from '../harness/client-matrix/matrix.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, withDetails } from '../harness/process.ts';
@@ -25,7 +25,12 @@ const times = ['session.timeout.ms=10000', 'heartbeat.interval.ms=1000'];
 const settings = times.flatMap((each) => [`group.consumer.${each}`, `group.consumer.min.${each}`]);
 
 /** Runs a group of behaviours: the clients in parallel, the behaviours of each client in sequence. */
-async function perform(matrix, running, group, context) {
+async function perform<Context>(
+  matrix: Matrix,
+  running: readonly RunningClient[],
+  group: Record<string, (client: RunningClient, context: Context) => Promise<string>>,
+  context: Context,
+) {
   const all = running.map(async (client) => {
     for (const [name, behaviour] of Object.entries(group))
       await matrix.try(client, name, () => behaviour(client, context));
@@ -39,7 +44,7 @@ async function perform(matrix, running, group, context) {
  * CLUSTER_ACTION for it, in Apache Kafka too. Returns a function that runs those transactions. Call it last, so
  * that no other behaviour has that permission.
  */
-async function performAlone(matrix, running, context) {
+async function performAlone(matrix: Matrix, running: readonly RunningClient[], context: WrittenValues) {
   const { transactions, ...withoutTransactions } = behaviours.alone;
   const platformatic = running.filter(({ name }) => name === 'platformatic');
   const others = running.filter((client) => !platformatic.includes(client));
@@ -47,14 +52,14 @@ async function performAlone(matrix, running, context) {
     perform(matrix, platformatic, withoutTransactions, context),
     perform(matrix, others, behaviours.alone, context),
   ]);
-  return async (bootstrap) => {
+  return async (bootstrap: string) => {
     const user = clientCredentials()?.username;
     if (user !== undefined) await milenaJson('acl', 'allow', user, 'CLUSTER_ACTION', 'cluster', '-b', bootstrap);
     await perform(matrix, platformatic, { transactions }, context);
   };
 }
 
-async function kcatReads(bootstrap: string, written) {
+async function kcatReads(bootstrap: string, written: WrittenValues['written']) {
   for (const [topic, values] of written) {
     const found = (await readAll(bootstrap, topic)).map(([, , value]) => value);
     expect(`${found.sort()}` === `${[...values].sort()}`, `kcat reads ${found.length} of ${values.length} of ${topic}`);
@@ -62,21 +67,23 @@ async function kcatReads(bootstrap: string, written) {
 }
 
 /** Kills a broker while every client is producing. The clients continue until the broker is back in every ISR. */
-async function whileOneDies(cluster: Cluster, matrix, running) {
+async function whileOneDies(cluster: Cluster, matrix: Matrix, running: readonly RunningClient[]) {
   const back: PromiseWithResolvers<void> = Promise.withResolvers();
-  const writing = running.map(() => Promise.withResolvers());
+  const writing = running.map(() => Promise.withResolvers<void>());
   const performed = running.map(async (client, index) => {
-    const context = { brokerIsBack: back.promise, atTheKill: writing[index].resolve };
+    const context = { brokerIsBack: back.promise, atTheKill: writing[index]!.resolve };
     await perform(matrix, [client], behaviours.whileOneDies, context);
-    writing[index].resolve(); // it may have failed before
+    writing[index]!.resolve(); // it may have failed before
   });
   try {
     await Promise.all(writing.map(({ promise }) => promise));
-    const [victim] = cluster.ids('broker');
+    const victim = cluster.ids('broker')[0]!;
     await cluster.kill9('broker', victim);
     cluster.restart('broker', victim);
     // a client that failed before may have left no topic to wait for
-    const wrote = running.filter(({ name }) => !matrix.outcomes.get(name).has(Object.keys(behaviours.whileOneDies)[0]));
+    const wrote = running.filter(
+      ({ name }) => !matrix.outcomes.get(name)!.has(Object.keys(behaviours.whileOneDies)[0]!),
+    );
     for (const { name } of wrote) await cluster.inEveryIsr(`${name}.killed`, victim, backWithinMs);
   } finally {
     back.resolve();
@@ -92,7 +99,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     return startClient({ name, command: program, args }, bootstrap);
   });
   const matrix = startMatrix();
-  const written = new Map();
+  const written = new Map<string, string[]>();
   try {
     // Otherwise the work of the clients that start quickly delays the start of the others.
     await Promise.all(running.map((client) => client.call('topics')));

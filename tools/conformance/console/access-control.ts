@@ -1,9 +1,9 @@
-import type { Page } from '../harness/admin-api-page/run-section.ts';
+import type { Page } from 'playwright-core';
 import { withBrowser } from '../harness/browser.ts';
 import type { Note } from '../harness/case-context.ts';
-import { openConsole } from '../harness/console/console-tab.ts';
+import { openConsole, type ConsoleTab } from '../harness/console/console-tab.ts';
 import { expect } from '../harness/process.ts';
-import { startSecuredNode } from '../harness/secured/secured-node.ts';
+import { startSecuredNode, type SecuredNode } from '../harness/secured/secured-node.ts';
 import { makeSecurityDirectory } from '../harness/secured/security-directory.ts';
 
 export const title =
@@ -17,7 +17,7 @@ const PASSWORD = 'a password of alice';
 
 export async function run(note: Note) {
   const directory = await makeSecurityDirectory();
-  const node = await startSecuredNode(directory, { set: { 'process.roles': directory.keys['process.roles'] } });
+  const node = await startSecuredNode(directory, { set: { 'process.roles': directory.keys['process.roles']! } });
   try {
     for (const topic of ['orders', 'salaries']) {
       await node.admin(`topic create ${topic}`);
@@ -29,7 +29,7 @@ export async function run(note: Note) {
       const url = `https://${node.at.HTTP}/`;
       await asAlice(await openConsole(browser, url), node);
       note('alice sees one of two topics, and her session ends with her password');
-      await asAdministrator(await openConsole(browser, url), directory.admin['sasl.password']);
+      await asAdministrator(await openConsole(browser, url), directory.admin['sasl.password']!);
     });
   } finally {
     await node.stop();
@@ -43,7 +43,7 @@ async function signIn(page: Page, user: string, password: string) {
   await page.getByRole('button', { name: 'Sign in' }).click();
 }
 
-async function asAlice({ page, visit, withFailedRequests }, node) {
+async function asAlice({ page, visit, withFailedRequests }: ConsoleTab, node: SecuredNode) {
   await withFailedRequests(async () => {
     await visit('/');
     await signIn(page, 'alice', 'a wrong password');
@@ -64,7 +64,7 @@ async function asAlice({ page, visit, withFailedRequests }, node) {
   expect((await page.getByRole('button', { name: /^(Produce|Delete)/ }).count()) === 0, 'alice is offered a write');
   const tabs = page.getByRole('navigation', { name: 'Views' }).getByRole('link');
   const paths = await Promise.all((await tabs.all()).map((tab) => tab.getAttribute('href')));
-  for (const path of [...paths, '/groups', '/transactions', '/security']) await visit(path);
+  for (const path of [...paths, '/groups', '/transactions', '/security']) await visit(path!);
   await visit('/schemas');
   await page.getByText('There are no subjects that you may see.').waitFor();
   await visit('/schemas/subject?id=salaries-value');
@@ -80,7 +80,7 @@ async function asAlice({ page, visit, withFailedRequests }, node) {
   });
 }
 
-async function asAdministrator({ page, visit, withFailedRequests }, password) {
+async function asAdministrator({ page, visit, withFailedRequests }: ConsoleTab, password: string) {
   await withFailedRequests(async () => {
     await visit('/topics/salaries');
     await signIn(page, 'admin', password);

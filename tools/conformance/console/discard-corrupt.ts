@@ -20,13 +20,13 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 1 });
   try {
     const [id] = cluster.ids('broker');
-    const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
+    const gateway = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
     const verify = () =>
       runTool(process.execPath, [milena, 'topic', 'verify', 'orders', '--admin-server', gateway], { anyExit: true });
     const admin = adminCalls(consoleUrl(cluster));
     await admin('TopicService/CreateTopic', { topic: { name: 'topics/orders', partitionCount: 1 } });
     for (const value of ['lost', 'intact']) await produceLines(cluster.bootstrap, 'orders', `${value}\n`);
-    flip(batchesIn(join(cluster.data, `broker-${id}`, 'orders-0'))[0], HEADER_BYTES + 6, 1);
+    flip(batchesIn(join(cluster.data, `broker-${id}`, 'orders-0'))[0]!, HEADER_BYTES + 6, 1);
     expect((await verify()).code === 4, 'verify did not find the corruption');
     await withBrowser(async (browser) => {
       const { page, visit, check, openDialog } = await openConsole(browser, consoleUrl(cluster));

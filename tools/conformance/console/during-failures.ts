@@ -2,10 +2,10 @@ import { withBrowser } from '../harness/browser.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
-import { openConsole } from '../harness/console/console-tab.ts';
+import { openConsole, type ConsoleTab } from '../harness/console/console-tab.ts';
 import { colouredTexts, expectNoVerdict, navigate, VIEWS } from '../harness/console/outage-views.ts';
 import { tableRow } from '../harness/console/table-row.ts';
-import { expect, run as runTool, until, withDetails } from '../harness/process.ts';
+import { expect, run as runTool, until, withDetails, type RunOptions } from '../harness/process.ts';
 import { clientCredentials } from '../harness/secured/client-security.ts';
 
 export const title =
@@ -48,7 +48,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   }
 }
 
-async function signIn(tab) {
+async function signIn(tab: ConsoleTab) {
   const { username = '', password = '' } = clientCredentials() ?? {};
   await tab.withFailedRequests(async () => {
     await tab.visit('/');
@@ -61,7 +61,7 @@ async function signIn(tab) {
 
 /** The loss of broker 3 leaves one topic in each state of health. */
 async function createResources(cluster: Cluster) {
-  const create = (name: string, replicas, minIsr: string) =>
+  const create = (name: string, replicas: number[][], minIsr: string) =>
     adminCalls(consoleUrl(cluster))('TopicService/CreateTopic', {
       topic: { name: `topics/${name}`, configs: { 'min.insync.replicas': minIsr } },
       assignments: replicas.map((replicaIds) => ({ replicaIds })),
@@ -69,18 +69,18 @@ async function createResources(cluster: Cluster) {
   await create('orders', [[1, 2]], '1');
   await create('strict', [[1, 3]], '2');
   await create('single', [[3]], '1');
-  await create('wide', Array(WIDE_PARTITIONS).fill([2, 3]), '1');
+  await create('wide', Array<number[]>(WIDE_PARTITIONS).fill([2, 3]), '1');
   for (const text of ['"int"', '"long"'])
     await adminCalls(consoleUrl(cluster))('SchemaService/RegisterSchema', {
       name: 'subjects/orders-value',
       schema: { text },
     });
-  const kcat = (args: string[], options) => runTool('kcat', ['-b', cluster.bootstrap, ...args], options);
+  const kcat = (args: string[], options?: RunOptions) => runTool('kcat', ['-b', cluster.bootstrap, ...args], options);
   await kcat(['-P', '-t', 'orders', '-X', 'transactional.id=pay'], { input: 'first order\n' });
   await kcat(['-G', 'billing', '-X', 'auto.offset.reset=earliest', '-c', '1', 'orders']);
 }
 
-async function showEveryView({ page, visit, checkLayout }) {
+async function showEveryView({ page, visit, checkLayout }: ConsoleTab) {
   await visit('/');
   for (const path of VIEWS) {
     await navigate(page, path);
@@ -90,7 +90,7 @@ async function showEveryView({ page, visit, checkLayout }) {
   }
 }
 
-async function killBroker({ page, check }, cluster: Cluster) {
+async function killBroker({ page, check }: ConsoleTab, cluster: Cluster) {
   const fencing = page.getByRole('list', { name: 'Events' }).getByText('Broker 3 was fenced.');
   await navigate(page, '/quorum');
   await page.getByText('Live', { exact: true }).waitFor();
@@ -117,8 +117,8 @@ async function killBroker({ page, check }, cluster: Cluster) {
   await page.getByText('Live', { exact: true }).waitFor();
 }
 
-async function stopGateway({ page, check, checkLayout, withFailedRequests }, cluster: Cluster) {
-  const [gateway] = cluster.ids('gateway');
+async function stopGateway({ page, check, checkLayout, withFailedRequests }: ConsoleTab, cluster: Cluster) {
+  const gateway = cluster.ids('gateway')[0]!;
   const banner = page.getByText('The admin gateway last responded');
   const coloured = await colouredTexts(page);
   expect(coloured.includes('Live') && coloured.includes('Fenced'), `only ${coloured.join(', ')} have a colour`);

@@ -5,8 +5,9 @@ import { startMember } from '../harness/clients/group-member.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { startShareMember } from '../harness/clients/share-member.ts';
 import { startWordCounter } from '../harness/clients/word-counter.ts';
-import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
-import { openConsole } from '../harness/console/console-tab.ts';
+import type { Cluster } from '../harness/cluster.ts';
+import { adminCalls, consoleUrl, type HttpAdminCall } from '../harness/console/admin-calls.ts';
+import { openConsole, type ConsoleTab } from '../harness/console/console-tab.ts';
 import { tableRow } from '../harness/console/table-row.ts';
 import { until } from '../harness/process.ts';
 
@@ -25,9 +26,9 @@ const RECORDS = 10;
 
 /** Starts a Java member of each type of group. The id of a group is the name of its type. */
 const MEMBERS = {
-  consumer: ({ bootstrap }) => startMember('java', { bootstrap, topic, group: 'consumer' }),
-  share: ({ bootstrap }) => startShareMember({ bootstrap, topic, group: 'share' }),
-  streams: ({ bootstrap, data }) =>
+  consumer: ({ bootstrap }: Cluster) => startMember('java', { bootstrap, topic, group: 'consumer' }),
+  share: ({ bootstrap }: Cluster) => startShareMember({ bootstrap, topic, group: 'share' }),
+  streams: ({ bootstrap, data }: Cluster) =>
     startWordCounter({ bootstrap, protocol: 'streams', application: APPLICATION, directory: join(data, APPLICATION) }),
 };
 
@@ -63,15 +64,15 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   }
 }
 
-async function hasConsumed(admin, group: string) {
+async function hasConsumed(admin: HttpAdminCall, group: string) {
   // The group does not exist until its member has joined.
-  const { offsets = [] } = await admin('GroupService/ListGroupOffsets', { parent: `groups/${group}` }).catch(
-    () => ({}),
-  );
+  const { offsets } = await admin('GroupService/ListGroupOffsets', { parent: `groups/${group}` }).catch(() => ({
+    offsets: [],
+  }));
   return offsets.some((each) => each.topic === `topics/${topic}` && each.committedOffset === `${RECORDS}`);
 }
 
-async function showMember({ page, visit, check }, type: string) {
+async function showMember({ page, visit, check }: ConsoleTab, type: string) {
   await visit(`/groups?type=${type}`);
   await tableRow(page, [type, type, 'Stable', /Broker \d/, '1'])
     .getByRole('link')
@@ -84,7 +85,7 @@ async function showMember({ page, visit, check }, type: string) {
   await check();
 }
 
-async function resetToEarliest({ page, check, openDialog, submitDialog }, type: string) {
+async function resetToEarliest({ page, check, openDialog, submitDialog }: ConsoleTab, type: string) {
   await page.getByText('The group has no members.').waitFor();
   await page.getByRole('link', { name: 'Offsets' }).click();
   const dialog = await openDialog(`Reset ${topic} partition 0`);

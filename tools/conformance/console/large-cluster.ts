@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Page } from '../harness/admin-api-page/run-section.ts';
+import type { Page } from 'playwright-core';
 import { withBrowser } from '../harness/browser.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import type { Cluster } from '../harness/cluster.ts';
-import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
+import { adminCalls, consoleUrl, type HttpAdminCall } from '../harness/console/admin-calls.ts';
 import { openConsole } from '../harness/console/console-tab.ts';
 import { footprint } from '../harness/footprint.ts';
 import { expect, until } from '../harness/process.ts';
@@ -66,7 +66,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   }
 }
 
-async function createTopics(admin) {
+async function createTopics(admin: HttpAdminCall) {
   const names = Array.from({ length: TOPICS }, (_, index) => `topics/topic-${index}`).values();
   const create = async () => {
     for (const name of names)
@@ -98,7 +98,7 @@ async function boundedUse(page: Page) {
 }
 
 async function tailBusyTopic(page: Page, cluster: Cluster) {
-  const gateway = cluster.pid('gateway', cluster.ids('gateway')[0]);
+  const gateway = cluster.pid('gateway', cluster.ids('gateway')[0]!);
   const beforeMib = footprint(gateway).rssMib;
   await page.getByLabel('Start').selectOption('live');
   await page.getByText('Live', { exact: true }).waitFor();

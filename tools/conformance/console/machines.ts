@@ -1,7 +1,7 @@
 import { withBrowser } from '../harness/browser.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { consoleUrl } from '../harness/console/admin-calls.ts';
-import { openConsole } from '../harness/console/console-tab.ts';
+import { openConsole, type ConsoleTab } from '../harness/console/console-tab.ts';
 import { OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
 import { expect } from '../harness/process.ts';
 
@@ -30,15 +30,12 @@ export async function run(_note: Note, { startCluster }: CaseContext) {
   }
 }
 
-async function operateMachine(
-  { page, visit, check, openDialog, submitDialog }: Awaited<ReturnType<typeof openConsole>>,
-  { call }: OperatedCluster,
-) {
+async function operateMachine({ page, visit, check, openDialog, submitDialog }: ConsoleTab, { call }: OperatedCluster) {
   const expectModes = async (expected: string) => {
     const responses = await Promise.all(
       [1, 2, 3].map((id) => call('BrokerService/GetBroker', { name: `brokers/${id}` })),
     );
-    const modes = responses.map(({ broker }) => broker.mode).join();
+    const modes = responses.map(({ broker }) => broker!.mode).join();
     expect(modes === `${expected},${expected},MODE_NORMAL`, `the modes of brokers 1 to 3 are ${modes}`);
   };
   await visit('/brokers');

@@ -1,7 +1,7 @@
 import { withBrowser } from '../harness/browser.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { consoleUrl } from '../harness/console/admin-calls.ts';
-import { openConsole } from '../harness/console/console-tab.ts';
+import { openConsole, type ConsoleTab } from '../harness/console/console-tab.ts';
 import { tableRow } from '../harness/console/table-row.ts';
 import { OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
 import { startMilenaSource } from '../harness/mirror/milena-source.ts';
@@ -29,8 +29,8 @@ export async function run(_note: Note, { startCluster }: CaseContext) {
   }
 }
 
-async function operate({ page, visit, check, openDialog, submitDialog }) {
-  const act = async (label: string, name, finding?: string) => {
+async function operate({ page, visit, check, openDialog, submitDialog }: ConsoleTab) {
+  const act = async (label: string, name?: string, finding?: string) => {
     const dialog = await openDialog(label);
     if (finding !== undefined) await dialog.getByLabel(`Accept ${finding}`).check();
     if (name !== undefined) await dialog.getByLabel(`Type “${name}” to confirm`).fill(name);

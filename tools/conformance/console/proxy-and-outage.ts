@@ -1,13 +1,13 @@
 import { once } from 'node:events';
 import { createServer, request as sendRequest } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { withBrowser } from '../harness/browser.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
-import { openConsole } from '../harness/console/console-tab.ts';
+import { openConsole, type ConsoleTab } from '../harness/console/console-tab.ts';
 import { expectNoVerdict } from '../harness/console/outage-views.ts';
 import { tableRow } from '../harness/console/table-row.ts';
+import { portOf } from '../harness/port-of.ts';
 import { expect } from '../harness/process.ts';
 
 export const title = 'the web console works below a path prefix, on a read-only gateway, and without a quorum';
@@ -23,7 +23,7 @@ const CHANGES = /^(Create|Delete|Produce|Add|Edit|Set|Reset|Change|Elect|Start m
 
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1, shims: 1 });
-  const [gateway] = cluster.ids('gateway');
+  const gateway = cluster.ids('gateway')[0]!;
   const proxy = await startProxy(consoleUrl(cluster));
   try {
     await adminCalls(consoleUrl(cluster))('TopicService/CreateTopic', {
@@ -46,14 +46,14 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   }
 }
 
-async function browseReadOnly({ page, visit }, baseUrl: string) {
+async function browseReadOnly({ page, visit }: ConsoleTab, baseUrl: string) {
   const paths = ['/topics', '/topics/orders', '/topics/orders/configs', '/brokers/1', '/security/users'];
   for (const path of paths) {
     await visit(path);
     await page.getByText('Read-only gateway').waitFor();
     const offered = await page.getByRole('button', { name: CHANGES }).allInnerTexts();
     expect(offered.length === 0, `${path} offers ${offered.join(', ')}`);
-    const links = await page.evaluate('[...document.links].map((link) => link.href)');
+    const links = await page.evaluate<string[]>('[...document.links].map((link) => link.href)');
     const outside = links.filter((link) => !link.startsWith(baseUrl));
     expect(outside.length === 0, `${path} links to ${outside.join(', ')}`);
   }
@@ -61,8 +61,8 @@ async function browseReadOnly({ page, visit }, baseUrl: string) {
   await page.getByText('no authorizer').first().waitFor();
 }
 
-async function browseDuringOutages({ page, visit }, cluster: Cluster) {
-  const [controller] = cluster.ids('controller');
+async function browseDuringOutages({ page, visit }: ConsoleTab, cluster: Cluster) {
+  const controller = cluster.ids('controller')[0]!;
   const banner = page.getByText('Active controller unreachable', { exact: true }).first();
   await cluster.kill9('controller', controller);
   await banner.waitFor();
@@ -76,10 +76,10 @@ async function browseDuringOutages({ page, visit }, cluster: Cluster) {
   await banner.waitFor();
   cluster.restart('controller', controller);
   await banner.waitFor({ state: 'detached' });
-  await cluster.kill9('gateway', cluster.ids('gateway')[0]);
+  await cluster.kill9('gateway', cluster.ids('gateway')[0]!);
   await page.getByText('The admin gateway last responded').waitFor();
   await expectNoVerdict(page);
-  cluster.restart('gateway', cluster.ids('gateway')[0]);
+  cluster.restart('gateway', cluster.ids('gateway')[0]!);
   await page.getByRole('banner').getByText('Cluster healthy').waitFor();
   await tableRow(page, ['orders', 'healthy']).waitFor();
 }
@@ -103,7 +103,7 @@ async function startProxy(target: string) {
     request.pipe(upstream);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = server.address() as AddressInfo;
+  const port = portOf(server);
   const proxy = { url: `http://127.0.0.1:${port}${PREFIX}`, fileBytes: 0, close: () => server.close() };
   return proxy;
 }

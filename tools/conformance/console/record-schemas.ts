@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { withBrowser } from '../harness/browser.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
-import { openConsole } from '../harness/console/console-tab.ts';
+import { openConsole, type ConsoleTab } from '../harness/console/console-tab.ts';
 import { expect } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
 
@@ -23,9 +23,7 @@ const fields = [
 const PAYMENT = `{"id":${LONG},"customer":"alice"}`;
 const ORDER = '{"name":"o-1","customer":{"name":"bob"}}';
 
-export type Tab = Awaited<ReturnType<typeof openConsole>>;
-
-async function bySubject({ page, visit, check, openDialog }: Tab) {
+async function bySubject({ page, visit, check, openDialog }: ConsoleTab) {
   await visit('/topics/payments');
   const form = await openDialog('Produce');
   await form.getByLabel('Key format').selectOption('int64');
@@ -46,7 +44,9 @@ async function bySubject({ page, visit, check, openDialog }: Tab) {
   await page.getByText('1 match in 2 records').waitFor();
   const exporting = page.waitForEvent('download');
   await page.getByRole('button', { name: 'Export JSON lines' }).click();
-  const exported = JSON.parse(await readFile(await (await exporting).path(), 'utf8'));
+  const exported: { decoded_value: { json: string }; value_bytes?: string } = JSON.parse(
+    await readFile(await (await exporting).path(), 'utf8'),
+  );
   expect(exported.decoded_value.json === PAYMENT && exported.value_bytes, `exported ${JSON.stringify(exported)}`);
 
   const dialog = await openDialog('Open record 0:1');
@@ -57,7 +57,7 @@ async function bySubject({ page, visit, check, openDialog }: Tab) {
   await dialog.getByRole('group', { name: 'Value', exact: true }).getByText('00 00 00 00 01 fe ff').waitFor();
 }
 
-async function byFile({ page, visit, check, openDialog }: Tab) {
+async function byFile({ page, visit, check, openDialog }: ConsoleTab) {
   const files = ['address.proto', 'customer.proto', 'order.proto'].map((name) => join(SCHEMAS, name));
   await visit('/topics/orders');
   const form = await openDialog('Produce');

@@ -1,10 +1,11 @@
 import { withBrowser } from '../harness/browser.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import { consoleUrl } from '../harness/console/admin-calls.ts';
-import { openConsole } from '../harness/console/console-tab.ts';
+import { openConsole, type ConsoleTab } from '../harness/console/console-tab.ts';
 import { tableRow } from '../harness/console/table-row.ts';
-import { startS3Store } from '../harness/tiered-storage/test-store.ts';
+import { startS3Store, type S3Store } from '../harness/tiered-storage/test-store.ts';
 
 export const title =
   'the web console creates a tiered topic, shows its remote log, and names a store that denies access';
@@ -28,7 +29,11 @@ export async function run(_note: Note, { startCluster }: CaseContext) {
   }
 }
 
-async function operate({ page, visit, check, openDialog, submitDialog }, { bootstrap }, { proxy }) {
+async function operate(
+  { page, visit, check, openDialog, submitDialog }: ConsoleTab,
+  { bootstrap }: Cluster,
+  { proxy }: S3Store,
+) {
   const produce = () => produceLines(bootstrap, 'archive', (stdin) => stdin.end('record\n'.repeat(100)));
   await visit('/topics');
   const dialog = await openDialog('Create topic');

@@ -4,11 +4,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ProcessRole } from '@milena/model';
 import { SERVICE_OF } from '../../build/services.ts';
 import type { Note } from '../harness/case-context.ts';
-import { readAll } from '../harness/clients/kcat.ts';
-import { Cluster, milena, milenaJson, root } from '../harness/cluster.ts';
+import { random } from '../harness/case-random.ts';
+import type { QuorumDescription } from '../harness/clients/controllers.ts';
+import { readAll, type KcatMetadata } from '../harness/clients/kcat.ts';
+import { Cluster, milena, milenaJson, root, type ClusterProcess } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
-import { readProperties, reservePort, writeProperties } from '../harness/properties.ts';
-import { makeSecurityDirectory } from '../harness/secured/security-directory.ts';
+import { readProperties, reservePort, writeProperties, type Properties } from '../harness/properties.ts';
+import { makeSecurityDirectory, type SecurityDirectory } from '../harness/secured/security-directory.ts';
 
 export const title =
   'a secured cluster forms from empty directories, and keeps its id and records when a broker and every controller lose their disks';
@@ -22,15 +24,17 @@ const BROKERS = [1, 2, 3];
 /** The harness's names for the gateway and the shim, which have no node.id. */
 const GATEWAY = 201;
 const SHIM = 301;
+/** The node with both roles, which starts last. */
+const COMBINED = 9;
 const RECORDS = 3_000;
 const WAIT_MS = 120_000;
 
 const address = async () => `127.0.0.1:${await reservePort()}`;
 
 /** The keys of all nodes: TLS with roles between them, and a first administrator whose password is in a file. */
-function commonKeys(secured, controllers: string[]) {
+function commonKeys(secured: SecurityDirectory, controllers: string[]): Properties {
   mkdirSync(secured.file('secret'));
-  writeFileSync(secured.file('secret/password'), secured.admin['sasl.password']);
+  writeFileSync(secured.file('secret/password'), secured.admin['sasl.password']!);
   return {
     ...secured.stores,
     'controller.listener.names': 'CONTROLLER',
@@ -38,7 +42,7 @@ function commonKeys(secured, controllers: string[]) {
     'storage.auto.format': 'true',
     'controller.quorum.auto.bootstrap': 'true',
     'listener.security.protocol.map': 'CLIENTS:SASL_SSL,INTERNAL:SSL,CONTROLLER:SSL,GRPC:SASL_SSL,HTTP:SASL_SSL',
-    'authorizer.class.name': secured.keys['authorizer.class.name'],
+    'authorizer.class.name': secured.keys['authorizer.class.name']!,
     'super.users': 'User:admin',
     'sasl.enabled.mechanisms': 'SCRAM-SHA-512,PLAIN',
     'config.providers': 'dir',
@@ -48,17 +52,22 @@ function commonKeys(secured, controllers: string[]) {
 }
 
 /** Writes the configuration of every node and client, and starts nothing. */
-async function configure(secured) {
+async function configure(secured: SecurityDirectory) {
   const controllers = await Promise.all(CONTROLLERS.map(address));
   const common = commonKeys(secured, controllers);
-  const processes = [];
-  async function add(role: ProcessRole, id: number, keys, listeners = {}) {
+  const processes: ClusterProcess[] = [];
+  async function add(
+    roles: [ProcessRole, ...ProcessRole[]],
+    id: number,
+    keys: Properties,
+    listeners: Record<string, string> = {},
+  ) {
     const config = secured.file(`${id}.properties`);
     const monitor = await address();
-    const roles = role.split(',');
+    const [role] = roles;
     const certificate = await secured.certificate(`node-${id}-key`, ...roles.flatMap((each) => ['--role', each]));
     const own = {
-      'process.roles': role,
+      'process.roles': roles.join(),
       'ssl.keystore.location': certificate,
       'monitor.listeners': `HTTP://${monitor}`,
     };
@@ -74,15 +83,15 @@ async function configure(secured) {
   });
   const clients = await Promise.all(BROKERS.map(address));
   const api = await address();
-  const brokerListeners = async (client) => `CLIENTS://${client},INTERNAL://${await address()}`;
+  const brokerListeners = async (client: string) => `CLIENTS://${client},INTERNAL://${await address()}`;
   await Promise.all([
-    ...CONTROLLERS.map((id, at) => add('controller', id, stateful(id, `CONTROLLER://${controllers[at]}`))),
-    ...BROKERS.map(async (id, at) => add('broker', id, stateful(id, await brokerListeners(clients[at])))),
-    add('gateway', GATEWAY, { 'admin.listeners': `GRPC://${await address()},HTTP://${api}` }, { api }),
-    add('zookeeper', SHIM, { 'zookeeper.listeners': `ZOOKEEPER://${await address()},GRPC://${await address()}` }),
-    add('broker,controller', 9, {
-      ...stateful(9, `${await brokerListeners(await address())},CONTROLLER://${controllers[0]}`),
-      'controller.quorum.bootstrap.servers': controllers[0],
+    ...CONTROLLERS.map((id, at) => add(['controller'], id, stateful(id, `CONTROLLER://${controllers[at]}`))),
+    ...BROKERS.map(async (id, at) => add(['broker'], id, stateful(id, await brokerListeners(clients[at]!)))),
+    add(['gateway'], GATEWAY, { 'admin.listeners': `GRPC://${await address()},HTTP://${api}` }, { api }),
+    add(['zookeeper'], SHIM, { 'zookeeper.listeners': `ZOOKEEPER://${await address()},GRPC://${await address()}` }),
+    add(['broker', 'controller'], COMBINED, {
+      ...stateful(COMBINED, `${await brokerListeners(await address())},CONTROLLER://${controllers[0]}`),
+      'controller.quorum.bootstrap.servers': controllers[0]!,
     }),
   ]);
   writeProperties(secured.file('plain.kcat.conf'), { ...secured.admin, 'sasl.mechanism': 'PLAIN' });
@@ -95,28 +104,32 @@ async function configure(secured) {
   return { cluster, secured, controllers: controllers.join() };
 }
 
-const dirOf = (secured, id: number) => secured.file(`data-${id}`);
-const identityOf = (secured, id: number) => readProperties(join(dirOf(secured, id), 'meta.properties'));
+type Setup = Awaited<ReturnType<typeof configure>>;
+
+const dirOf = (secured: SecurityDirectory, id: number) => secured.file(`data-${id}`);
+const identityOf = (secured: SecurityDirectory, id: number) =>
+  readProperties(join(dirOf(secured, id), 'meta.properties'));
 
 /** Waits until the quorum's voters are exactly the controllers' current directories. */
-function untilThreeVoters({ secured, controllers }) {
+function untilThreeVoters({ secured, controllers }: Setup) {
   const options = ['--bootstrap-controller', controllers, '--command-config', secured.file('operator.properties')];
   return until('three voters with the current directory ids', WAIT_MS, async () => {
     await delay(500);
     const quorum = await milenaJson('quorum', 'describe', ...options).catch(() => undefined);
-    const isCurrent = ({ id, directoryId, lag }) => lag >= 0 && directoryId === identityOf(secured, id)['directory.id'];
+    const isCurrent = ({ id, directoryId, lag }: QuorumDescription['voters'][number]) =>
+      lag >= 0 && directoryId === identityOf(secured, id)['directory.id'];
     return quorum?.voters.length === 3 && quorum.voters.every(isCurrent) ? quorum : undefined;
   });
 }
 
 /** Starts the nodes in a random order. While one controller is missing, none may format itself. */
-async function form(setup, note: Note) {
+async function form(setup: Setup, note: Note) {
   const { cluster, secured } = setup;
   const shuffled = cluster.ready.processes
-    .filter(({ role }) => role in SERVICE_OF)
-    .map((node) => ({ ...node, rank: Math.random() }))
+    .filter(({ id }) => id !== COMBINED)
+    .map((node) => ({ ...node, rank: random.next() }))
     .toSorted((left, right) => left.rank - right.rank);
-  const late = shuffled.findLast(({ role }) => role === 'controller');
+  const late = shuffled.findLast(({ role }) => role === 'controller')!;
   const early = shuffled.filter((node) => node !== late);
   note(`start order: ${[...early, late].map(({ id }) => id).join(', ')}`);
   for (const { role, id } of early) cluster.restart(role, id);
@@ -133,27 +146,28 @@ async function form(setup, note: Note) {
   for (const { role, id } of shuffled) await cluster.isReady(role, id, WAIT_MS);
 }
 
-async function wipe({ cluster, secured }, role: ProcessRole, id: number) {
+async function wipe({ cluster, secured }: Setup, role: ProcessRole, id: number) {
   await cluster.kill9(role, id);
   for (const suffix of ['', '-b']) rmSync(dirOf(secured, id) + suffix, { recursive: true, force: true });
   cluster.restart(role, id);
   await cluster.isReady(role, id, WAIT_MS);
 }
 
-const kcat = ({ cluster, secured }, args: string[], input?: string) =>
+const kcat = ({ cluster, secured }: Setup, args: string[], input?: string) =>
   runCommand('kcat', ['-F', secured.file('plain.kcat.conf'), '-b', cluster.bootstrap, ...args], { input });
 
-function untilFullIsr(setup) {
+function untilFullIsr(setup: Setup) {
   return until('full ISRs', WAIT_MS, async () => {
     await delay(500);
     const listed = await kcat(setup, ['-L', '-J', '-t', 'orders']).catch(() => undefined);
-    const partitions = listed === undefined ? [] : JSON.parse(listed.stdout).topics[0].partitions;
+    const metadata: KcatMetadata | undefined = listed && JSON.parse(listed.stdout);
+    const partitions = metadata === undefined ? [] : metadata.topics[0]!.partitions;
     return partitions.length === 3 && partitions.every(({ isrs }) => isrs.length === 3);
   });
 }
 
 /** Creates a topic and fills it, as the administrator from the password file. */
-async function produce(setup) {
+async function produce(setup: Setup) {
   const { cluster, secured } = setup;
   const options = ['-b', cluster.bootstrap, '--command-config', secured.file('plain.properties')];
   await milenaJson('topic', 'create', 'orders', '--partitions', '3', '--replication-factor', '3', ...options);
@@ -163,7 +177,7 @@ async function produce(setup) {
 }
 
 /** The stateless nodes are observers with generated ids, and the gateway serves the administrator. */
-async function checkStateless({ cluster, secured }, { observers }) {
+async function checkStateless({ cluster, secured }: Setup, { observers }: QuorumDescription) {
   const generated = observers.filter(({ id }) => id >= 1e9);
   expect(generated.length === 2, `not two observers with generated ids: ${observers.map(({ id }) => id)}`);
   const { stdout } = await runCommand('curl', [
@@ -175,15 +189,15 @@ async function checkStateless({ cluster, secured }, { observers }) {
 }
 
 /** A combined node founds a quorum of one at the old address. A broker with the old cluster's records rejects it. */
-async function loseAllControllers({ cluster, secured }, clusterId: string) {
+async function loseAllControllers({ cluster, secured }: Setup, clusterId: string) {
   for (const id of CONTROLLERS) await cluster.kill9('controller', id);
   // Any running node of the old cluster would prevent the founding.
   await cluster.kill9('broker', 1);
   await cluster.kill9('gateway', GATEWAY);
   await cluster.kill9('zookeeper', SHIM);
-  cluster.restart('broker,controller', 9);
-  await cluster.isReady('broker,controller', 9, WAIT_MS);
-  expect(identityOf(secured, 9)['cluster.id'] !== clusterId, 'the new cluster has the id of the lost one');
+  cluster.restart('broker', COMBINED);
+  await cluster.isReady('broker', COMBINED, WAIT_MS);
+  expect(identityOf(secured, COMBINED)['cluster.id'] !== clusterId, 'the new cluster has the id of the lost one');
   cluster.restart('broker', 1);
   expect((await cluster.exited('broker', 1, WAIT_MS)) === 1, 'broker 1 did not fail in the new cluster');
   const rejection = `broker 1 belongs to cluster ${clusterId}`;

@@ -1,7 +1,7 @@
 import { deepStrictEqual } from 'node:assert';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeQuorum } from '../harness/clients/controllers.ts';
+import { describeQuorum, type QuorumDescription } from '../harness/clients/controllers.ts';
 import { milena, milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 
@@ -12,7 +12,7 @@ export const timeoutMs = 180_000;
 export const covers = ['libs/cli/cli-runtime/src/connection/', 'apps/milena/src/commands/quorum/'];
 
 /** The part of a quorum description that does not change with time. */
-const membership = ({ clusterId, voters }) => ({
+const membership = ({ clusterId, voters }: QuorumDescription) => ({
   clusterId,
   voters: voters.map(({ id, directoryId, endpoint }) => ({ id, directoryId, endpoint })).sort((a, b) => a.id - b.id),
 });
@@ -34,11 +34,12 @@ async function checkDefaultProfile(cluster: Cluster) {
 }
 
 async function checkQuorumThroughBroker(cluster: Cluster) {
-  const quorum = (...args: string[]) => milenaJson('quorum', ...args, '-b', cluster.bootstrap);
+  const quorum = <const Args extends readonly string[]>(...args: Args) =>
+    milenaJson('quorum', ...args, '-b', cluster.bootstrap);
   const direct = await describeQuorum(cluster, cluster.ids('controller'));
   deepStrictEqual(membership(await quorum('describe')), membership(direct));
 
-  const { id, directoryId } = direct.voters.find(({ role }) => role === 'voter');
+  const { id, directoryId } = direct.voters.find(({ role }) => role === 'voter')!;
   const remove = ['remove-controller', `--controller-id=${id}`, `--controller-directory-id=${directoryId}`];
   await quorum(...remove);
   await until(`${id} to be an observer`, 60_000, async () =>

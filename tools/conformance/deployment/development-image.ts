@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { Note } from '../harness/case-context.ts';
-import { startDocker } from '../harness/docker.ts';
+import { startDocker, type DockerEngine } from '../harness/docker.ts';
 import { codeBlocks } from '../harness/page-commands.ts';
-import { expect, until } from '../harness/process.ts';
+import { expect, until, type RunOptions } from '../harness/process.ts';
 
 export const title = "the development image runs the README's commands, and stands in for three images of Kafka";
 export const needs = ['docker', 'baseImage', 'kcat'];
@@ -25,7 +25,7 @@ const COMPOSE_FILES = {
   confluent: { client: [], hasInit: true },
 };
 
-async function followReadme(engine: Awaited<ReturnType<typeof startDocker>>, note: Note) {
+async function followReadme(engine: DockerEngine, note: Note) {
   const block = codeBlocks('../README.md', 'sh').find((each) => each.includes('docker run')) ?? '';
   // The harness has built the image, from archives.
   const script = block.replace(/^docker build .*\n/, '');
@@ -54,11 +54,15 @@ async function followReadme(engine: Awaited<ReturnType<typeof startDocker>>, not
   }
 }
 
-async function carryRecord(engine: Awaited<ReturnType<typeof startDocker>>, name: string, { client, hasInit }) {
+async function carryRecord(
+  engine: DockerEngine,
+  name: string,
+  { client, hasInit }: { client: string[]; hasInit: boolean },
+) {
   const file = join(import.meta.dirname, '..', 'harness', 'compose', `${name}.yaml`);
   const compose = (...args: string[]) =>
     engine.compose(['--project-name', `milena-${name}`, '--file', file, ...args], SLOW);
-  const kcat = (settings: string[], args: string[], options) =>
+  const kcat = (settings: string[], args: string[], options?: RunOptions) =>
     engine.run('kcat', ['-b', '127.0.0.1:9092', ...settings.flatMap((each) => ['-X', each]), ...args], {
       ...SLOW,
       ...options,

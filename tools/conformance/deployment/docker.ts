@@ -1,14 +1,22 @@
 import { deepStrictEqual } from 'node:assert';
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ARCHIVES } from '../../release/archives.ts';
 import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { root } from '../harness/cluster.ts';
-import { startDocker } from '../harness/docker.ts';
+import { startDocker, type DockerEngine } from '../harness/docker.ts';
 import { buildJaegerStandIn, spansIn, STAND_IN_VERSION } from '../harness/docker/jaeger-stand-in.ts';
 import { expect, untilSlowly, withDetails } from '../harness/process.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
+
+/** A container, as `docker inspect` prints it. An image has only `Config`. */
+interface Inspected {
+  Name: string;
+  RestartCount: number;
+  Config: { User: string; Labels: Record<string, string> };
+  State: { ExitCode: number; Status: string; Running: boolean; Health?: { Status: string } };
+}
 
 export const title = 'on a Docker engine, compose.yaml is healthy, exports traces, and retains its data after `down`';
 export const needs = ['kcat', 'docker', 'baseImage'];
@@ -26,11 +34,12 @@ export const covers = [
 const PROJECT = `milena-conformance-${process.pid}`;
 const SERVICES = ARCHIVES.map(({ service }) => service);
 
-const inspect = async ({ docker }, ...names: string[]) => JSON.parse((await docker(['inspect', ...names])).stdout);
+const inspect = async ({ docker }: DockerEngine, ...names: string[]): Promise<Inspected[]> =>
+  JSON.parse((await docker(['inspect', ...names])).stdout);
 
-async function checkImages(engine) {
+async function checkImages(engine: DockerEngine) {
   for (const service of SERVICES) {
-    const [{ Config }] = await inspect(engine, `milena-${service}`);
+    const { Config } = (await inspect(engine, `milena-${service}`))[0]!;
     expect(Config.User === '10001:10001', `${service} runs as ${Config.User}`);
     expect(Config.Labels['org.opencontainers.image.title'] === `milena-${service}`, `${service} has no OCI title`);
   }
@@ -40,7 +49,7 @@ async function checkImages(engine) {
 }
 
 /** The commands for docker/compose.yaml. */
-function composeProject(engine) {
+function composeProject(engine: DockerEngine) {
   const options = { env: { JAEGER_VERSION: STAND_IN_VERSION }, timeoutMs: 300_000 };
   const project = ['--project-name', PROJECT, '--file', join(root, 'docker', 'compose.yaml')];
   const compose = async (...args: string[]) => (await engine.compose([...project, ...args], options)).stdout.trim();
@@ -55,22 +64,22 @@ function composeProject(engine) {
 }
 
 /** Whether a container of the project is in its final state. Throws if it has failed. */
-function isReady({ Name, State, RestartCount }) {
+function isReady({ Name, State, RestartCount }: Inspected) {
   expect(State.ExitCode === 0 && RestartCount === 0, `${Name} has exited with ${State.ExitCode} or was restarted`);
   if (Name.includes('first-traces')) return State.Status === 'exited';
   return Name.includes('jaeger') ? State.Running : State.Health?.Status === 'healthy';
 }
 
 /** Whether one trace has a Produce request and spans of all three brokers. */
-function hasReplicatedProduce(spans) {
-  const servicesOf = (id) => spans.filter(({ traceId }) => traceId === id).map(({ service }) => service);
+function hasReplicatedProduce(spans: ReturnType<typeof spansIn>) {
+  const servicesOf = (id: string) => spans.filter(({ traceId }) => traceId === id).map(({ service }) => service);
   return spans.some(
     ({ name, traceId }) =>
       name === 'kafka Produce' && [1, 2, 3].every((id) => servicesOf(traceId).includes(`broker-${id}`)),
   );
 }
 
-async function checkCompose(engine, note: Note) {
+async function checkCompose(engine: DockerEngine, note: Note) {
   const { compose, containers, up } = composeProject(engine);
   const curl = async (...args: string[]) =>
     (await engine.run('curl', ['--silent', '--fail-with-body', ...args])).stdout;
@@ -103,16 +112,17 @@ async function checkCompose(engine, note: Note) {
 }
 
 /** What the Compose file does not use: a configuration file, `storage format`, and a node in the image of the CLI. */
-async function checkFormattedNodes(engine) {
+async function checkFormattedNodes(engine: DockerEngine) {
   const { docker } = engine;
   const controller = `${PROJECT}-controller`;
   const broker = `${PROJECT}-broker`;
-  const variables = (values) => Object.entries(values).flatMap(([key, value]) => ['--env', `${key}=${value}`]);
+  const variables = (values: Record<string, string | number>) =>
+    Object.entries(values).flatMap(([key, value]) => ['--env', `${key}=${value}`]);
   const quorum = variables({
     KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
     KAFKA_CONTROLLER_QUORUM_VOTERS: '101@127.0.0.1:9093',
   });
-  const file = join(mkdtempSync(join(tmpdir(), 'milena-config-')), 'server.properties');
+  const file = join(temporaryDirectory('milena-config'), 'server.properties');
   writeFileSync(file, 'process.roles=controller\nnode.id=101\nlisteners=CONTROLLER://127.0.0.1:9093\n');
   const ofBroker = variables({
     KAFKA_PROCESS_ROLES: 'broker',

@@ -29,16 +29,19 @@ async function checkQuickstart() {
 }
 
 /** Gives each host of the production page a loopback address: `broker-2.example.com` becomes 127.0.22.2. */
-function onLoopback(text) {
-  const networks = { controller: '127.0.21.', broker: '127.0.22.', gateway: '127.0.23.' };
-  return text.replaceAll(/(controller|broker|gateway)-(\d|\$\(\(.*?\)\))\.example\.com/g, (_, role, number) => {
-    return `${networks[role]}${number}`;
-  });
+function onLoopback(text: string) {
+  const networks: Record<string, string> = { controller: '127.0.21.', broker: '127.0.22.', gateway: '127.0.23.' };
+  return text.replaceAll(
+    /(controller|broker|gateway)-(\d|\$\(\(.*?\)\))\.example\.com/g,
+    (_, role: string, number: string) => {
+      return `${networks[role]}${number}`;
+    },
+  );
 }
 
 async function checkProductionDeployment(note: Note) {
   const { cwd, output } = await rehearse({
-    clusterFile: onLoopback(codeBlocks(PRODUCTION_PAGE, 'yaml')[0]),
+    clusterFile: onLoopback(codeBlocks(PRODUCTION_PAGE, 'yaml')[0]!),
     script: onLoopback(
       [...productionCommands(), 'echo "killed $leader"', 'milena topic describe payments -o json'].join('\n'),
     ),
@@ -47,7 +50,7 @@ async function checkProductionDeployment(note: Note) {
   const [killed, leader] = [/^killed (10[123])$/m, /^leaderId:? +(10[123])$/im].map((each) => capture(each, output));
   expect(killed !== leader, `controller ${killed} still leads:\n${output}`);
   expect(output.includes('first record'), `the record was not read after the failover:\n${output}`);
-  const replicas = [...output.matchAll(/"replicas": ?\[([^\]]*)\]/g)].map(([, ids]) => ids.split(',').length);
+  const replicas = [...output.matchAll(/"replicas": ?\[([^\]]*)\]/g)].map(([, ids]) => ids!.split(',').length);
   expect(replicas.length > 0 && replicas.every((count) => count === 3), `a new topic lacks replicas:\n${output}`);
   const files = globSync(join(cwd, '{cluster,machines/*/etc/milena/*,machines/*/var/lib/milena/*}/**'));
   const exposed = files.filter((file) => (statSync(file).mode & 0o007) !== 0);

@@ -1,14 +1,60 @@
 import { deepStrictEqual, match, rejects } from 'node:assert/strict';
-import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { parseAllDocuments } from 'yaml';
 import type { Note } from '../harness/case-context.ts';
 import { chart, imageOfService, renderChart, variants } from '../harness/kubernetes/chart.ts';
-import { mayConnect } from '../harness/kubernetes/network-policies.ts';
+import {
+  mayConnect,
+  type LabelSelector,
+  type NetworkPolicy,
+  type Peer,
+} from '../harness/kubernetes/network-policies.ts';
 import { helm } from '../harness/prerequisites.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
+
+interface Container {
+  command: string[];
+  args?: string[];
+  ports: { containerPort: number }[];
+  readinessProbe: { httpGet: { path: string } };
+  env: { name: string; value?: string; valueFrom?: { fieldRef?: { fieldPath: string }; secretKeyRef?: object } }[];
+}
+
+interface PodTemplate {
+  metadata: { labels: Record<string, string> };
+  spec: {
+    serviceAccountName?: string;
+    containers: [Container, ...Container[]];
+    volumes: { secret?: { secretName: string } }[];
+    topologySpreadConstraints?: { labelSelector?: LabelSelector; whenUnsatisfiable: string; maxSkew: number }[];
+  };
+}
+
+/** The fields of the rendered objects that this case reads. An object has only those of its kind. */
+interface Manifest {
+  kind: string;
+  metadata: { name: string; namespace: string; labels: Record<string, string>; annotations: Record<string, string> };
+  data: Record<string, string>;
+  spec: NetworkPolicy['spec'] & {
+    template: PodTemplate;
+    maxUnavailable: number;
+    publishNotReadyAddresses?: boolean;
+    ports: { nodePort?: number }[];
+    secretName: string;
+    uris: string[];
+    dnsNames: string[];
+    podMetricsEndpoints: { tlsConfig: { serverName: string } }[];
+  };
+}
+
+/** Rendered objects, by `KIND/NAME`. */
+type Objects = Record<string, Manifest>;
+
+/** The objects of each variant. */
+type Rendered = Record<string, Objects>;
 
 export const title =
   'the Helm chart is secure by default, opens each port only to its peers, rejects bad values, and restarts only the service that changed';
@@ -22,7 +68,7 @@ const external = { enabled: true, host: 'broker-{id}.example.com' };
 const inNamespace = (name: string) => ({ namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': name } } });
 
 /** Values that the chart must reject, each with a pattern of the error. */
-const rejections = [
+const rejections: [values: object, error: RegExp][] = [
   [{ brokers: {} }, /'brokers' not allowed/],
   [{ broker: { replica: 3 } }, /'replica' not allowed/],
   [{ controller: { replicas: 0 } }, /controller\/replicas/],
@@ -55,61 +101,62 @@ const rejections = [
 ];
 
 /** The rendered objects, by `KIND/NAME`. */
-async function render(values, directory?: string) {
-  const objects = parseAllDocuments(await renderChart(values, directory)).flatMap((document) => {
+async function render(values: object, directory?: string): Promise<Objects> {
+  const objects = parseAllDocuments(await renderChart(values, directory)).flatMap((document): Manifest | [] => {
     expect(document.errors.length === 0, `invalid YAML for ${JSON.stringify(values)}: ${document.errors[0]}`);
     return document.toJS() ?? [];
   });
   return Object.fromEntries(objects.map((object) => [`${object.kind}/${object.metadata.name}`, object]));
 }
 
-const podOf = (objects, service: string) =>
-  (objects[`StatefulSet/milena-${service}`] ?? objects[`Deployment/milena-${service}`])?.spec.template;
-const propertiesOf = (objects, service: string) => objects[`ConfigMap/milena-${service}`].data['server.properties'];
+const podOf = (objects: Objects, service: string) =>
+  (objects[`StatefulSet/milena-${service}`] ?? objects[`Deployment/milena-${service}`])!.spec.template;
+const propertiesOf = (objects: Objects, service: string) =>
+  objects[`ConfigMap/milena-${service}`]!.data['server.properties']!;
 
-function checkDefaults(objects) {
+function checkDefaults(objects: Objects) {
   for (const service of services) {
     const properties = propertiesOf(objects, service);
     expect(!/PLAINTEXT|allow\.unauthenticated/.test(properties), `${service} is not secured:\n${properties}`);
     match(properties, /^authorizer.class.name=.+/m);
-    deepStrictEqual(objects[`PodDisruptionBudget/milena-${service}`].spec.maxUnavailable, 1);
+    deepStrictEqual(objects[`PodDisruptionBudget/milena-${service}`]!.spec.maxUnavailable, 1);
   }
   for (const service of ['controller', 'broker'])
     deepStrictEqual(podOf(objects, service).spec.containers[0].readinessProbe.httpGet.path, '/readyz?isr=true');
   for (const name of ['controller', 'broker', 'bootstrap'])
-    expect(objects[`Service/milena-${name}`].spec.publishNotReadyAddresses, `milena-${name} hides unready pods`);
+    expect(objects[`Service/milena-${name}`]!.spec.publishNotReadyAddresses, `milena-${name} hides unready pods`);
 }
 
-function checkVariants(rendered) {
+function checkVariants(rendered: Rendered) {
   for (const service of services) {
-    const objects = Object.values(rendered[`only ${service}`]);
+    const objects = Object.values(rendered[`only ${service}`]!);
     deepStrictEqual(
       [...new Set(objects.map(({ metadata }) => metadata.labels['app.kubernetes.io/component']))],
       service === 'broker' ? [service, 'scale-brokers'] : [service],
     );
   }
-  match(propertiesOf(rendered['only shim'], 'shim'), /^controller.quorum.bootstrap.servers=quorum.example.com:9093$/m);
+  match(propertiesOf(rendered['only shim']!, 'shim'), /^controller.quorum.bootstrap.servers=quorum.example.com:9093$/m);
   expect(!JSON.stringify(rendered.insecure).includes('"secret'), 'the insecure variant needs a secret');
-  deepStrictEqual(rendered['node ports']['Service/milena-broker-3-external'].spec.ports[0].nodePort, 30094);
-  match(rendered['node ports']['ConfigMap/milena-broker'].data['external-ports.properties'], /^3=30094$/m);
-  const { annotations } = rendered['load balancers']['Service/milena-broker-2-external'].metadata;
+  deepStrictEqual(rendered['node ports']!['Service/milena-broker-3-external']!.spec.ports[0]!.nodePort, 30094);
+  match(rendered['node ports']!['ConfigMap/milena-broker']!.data['external-ports.properties']!, /^3=30094$/m);
+  const { annotations } = rendered['load balancers']!['Service/milena-broker-2-external']!.metadata;
   deepStrictEqual(annotations, { hostname: 'broker-2.example.com' });
-  match(propertiesOf(rendered.customized, 'broker'), /^log.segment.bytes=1073741824$/m);
-  match(propertiesOf(rendered.customized, 'broker'), /^ssl.principal.mapping.rules=RULE:\(\\\\w\+\)/m);
-  const hasZoneAsRack = (objects) => JSON.stringify(podOf(objects, 'broker')).includes('KAFKA_BROKER_RACK');
-  deepStrictEqual([rendered.default, rendered.customized].map(hasZoneAsRack), [true, false]);
+  match(propertiesOf(rendered.customized!, 'broker'), /^log.segment.bytes=1073741824$/m);
+  match(propertiesOf(rendered.customized!, 'broker'), /^ssl.principal.mapping.rules=RULE:\(\\\\w\+\)/m);
+  const hasZoneAsRack = (objects: Objects) => JSON.stringify(podOf(objects, 'broker')).includes('KAFKA_BROKER_RACK');
+  deepStrictEqual([rendered.default!, rendered.customized!].map(hasZoneAsRack), [true, false]);
 }
 
 /** A broker's machine is its node. Replicas may share one only if nothing keeps all brokers off a single node. */
-function checkMachines(rendered) {
-  const summaryOf = (variant) => {
-    const { containers, topologySpreadConstraints = [] } = podOf(rendered[variant], 'broker').spec;
+function checkMachines(rendered: Rendered) {
+  const summaryOf = (variant: string) => {
+    const { containers, topologySpreadConstraints = [] } = podOf(rendered[variant]!, 'broker').spec;
     for (const { labelSelector } of topologySpreadConstraints)
-      deepStrictEqual(labelSelector?.matchLabels['app.kubernetes.io/component'], 'broker');
+      deepStrictEqual(labelSelector?.matchLabels!['app.kubernetes.io/component'], 'broker');
     return {
-      machine: containers[0].env.find(({ name }) => name === 'KAFKA_BROKER_MACHINE_ID')?.valueFrom.fieldRef.fieldPath,
+      machine: containers[0].env.find(({ name }) => name === 'KAFKA_BROKER_MACHINE_ID')?.valueFrom!.fieldRef!.fieldPath,
       spread: topologySpreadConstraints.map((each) => `${each.whenUnsatisfiable} ${each.maxSkew}`).join(),
-      mayShare: propertiesOf(rendered[variant], 'controller').includes('shared.machine.enable=true'),
+      mayShare: propertiesOf(rendered[variant]!, 'controller').includes('shared.machine.enable=true'),
     };
   };
   const preferred = 'ScheduleAnyway 1,ScheduleAnyway 1';
@@ -119,17 +166,17 @@ function checkMachines(rendered) {
     { machine: undefined, spread: 'DoNotSchedule 2,DoNotSchedule 1', mayShare: false },
     { machine: 'spec.nodeName', spread: '', mayShare: true },
   ]);
-  deepStrictEqual(rendered['four brokers per node']['PodDisruptionBudget/milena-broker'].spec.maxUnavailable, 1);
+  deepStrictEqual(rendered['four brokers per node']!['PodDisruptionBudget/milena-broker']!.spec.maxUnavailable, 1);
 }
 
 /** The hook runs before upgrades and rollbacks, gets the new ids, and finds the old ones in the brokers' ConfigMap. */
-function checkScalingHook(rendered) {
-  const jobOf = (variant: string) => rendered[variant]['Job/milena-scale-brokers'];
+function checkScalingHook(rendered: Rendered) {
+  const jobOf = (variant: string) => rendered[variant]!['Job/milena-scale-brokers']!;
   const containerOf = (variant: string) => jobOf(variant).spec.template.spec.containers[0];
   const variableOf = (variant: string, key: string) => containerOf(variant).env.find(({ name }) => name === key)?.value;
   deepStrictEqual(jobOf('default').metadata.annotations['helm.sh/hook'], 'pre-upgrade,pre-rollback');
   deepStrictEqual(containerOf('default').command.at(-1), '1 2 3');
-  deepStrictEqual(rendered.default['ConfigMap/milena-broker'].data['node-ids'], '1 2 3');
+  deepStrictEqual(rendered.default!['ConfigMap/milena-broker']!.data['node-ids'], '1 2 3');
   deepStrictEqual(containerOf('customized').args, ['--throttle=1000']);
   deepStrictEqual(
     ['default', 'customized', 'only broker'].map((variant) => variableOf(variant, 'MILENA_ADMIN_SERVER')),
@@ -142,7 +189,7 @@ function checkScalingHook(rendered) {
 }
 
 /** Controllers create a cluster only beside empty brokers, and never if they join a quorum elsewhere. */
-async function checkJoiningControllers(defaults) {
+async function checkJoiningControllers(defaults: Objects) {
   const joining = await render({ quorum: { bootstrapServers: ['quorum.example.com:9093'] } });
   match(propertiesOf(defaults, 'controller'), /^controller.quorum.auto.bootstrap=true$/m);
   match(propertiesOf(defaults, 'controller'), /^controller.quorum.auto.bootstrap.brokers=1,2,3$/m);
@@ -157,22 +204,22 @@ async function checkCustomResources() {
     broker: { external },
   });
   for (const service of services) {
-    const { secretName, uris, dnsNames } = objects[`Certificate/milena-${service}`].spec;
-    deepStrictEqual(podOf(objects, service).spec.volumes.at(-1).secret.secretName, secretName);
+    const { secretName, uris, dnsNames } = objects[`Certificate/milena-${service}`]!.spec;
+    deepStrictEqual(podOf(objects, service).spec.volumes.at(-1)!.secret!.secretName, secretName);
     match(
       propertiesOf(objects, service),
-      new RegExp(`^process.roles=${uris[0].replace('spiffe://milena/', '')}$`, 'm'),
+      new RegExp(`^process.roles=${uris[0]!.replace('spiffe://milena/', '')}$`, 'm'),
     );
-    const { serverName } = objects[`PodMonitor/milena-${service}`].spec.podMetricsEndpoints[0].tlsConfig;
+    const { serverName } = objects[`PodMonitor/milena-${service}`]!.spec.podMetricsEndpoints[0]!.tlsConfig;
     expect(dnsNames.includes(serverName), `the certificate of ${service} lacks ${serverName}`);
   }
-  const { dnsNames } = objects['Certificate/milena-broker'].spec;
+  const { dnsNames } = objects['Certificate/milena-broker']!.spec;
   for (const name of ['*.milena-broker.kafka.svc.cluster.local', 'milena-bootstrap', 'broker-3.example.com'])
     expect(dnsNames.includes(name), `the certificate of the brokers lacks ${name}`);
 }
 
 /** Only the brokers get the store and its secrets, and no secret is in a ConfigMap. */
-async function checkTieredStorage(defaults) {
+async function checkTieredStorage(defaults: Objects) {
   const store = {
     url: 's3://bucket/new',
     endpoint: 'https://s3.example.com',
@@ -192,7 +239,7 @@ async function checkTieredStorage(defaults) {
   const { serviceAccountName, containers } = podOf(objects, 'broker').spec;
   deepStrictEqual(serviceAccountName, 'with-role');
   deepStrictEqual(
-    containers[0].env.slice(-3).map(({ name, valueFrom }) => [name, valueFrom.secretKeyRef]),
+    containers[0].env.slice(-3).map(({ name, valueFrom }) => [name, valueFrom!.secretKeyRef]),
     [
       ['AWS_ACCESS_KEY_ID', { name: 'aws', key: 'AWS_ACCESS_KEY_ID' }],
       ['AWS_SECRET_ACCESS_KEY', { name: 'aws', key: 'AWS_SECRET_ACCESS_KEY' }],
@@ -205,15 +252,15 @@ async function checkTieredStorage(defaults) {
 }
 
 /** For every port of every server, as `SERVICE:PORT`: the names of the peers that may connect, or `all`. */
-async function reachability(networkPolicy) {
+async function reachability(networkPolicy: object) {
   const objects = await render({ networkPolicy, broker: { external }, cli: { enabled: true } });
   const policies = Object.values(objects).filter(({ kind }) => kind === 'NetworkPolicy');
-  const podPeer = ({ metadata }) => ({ namespace: 'kafka', labels: metadata.labels });
+  const podPeer = ({ metadata }: PodTemplate) => ({ namespace: 'kafka', labels: metadata.labels });
   const own = Object.fromEntries([...services, 'cli'].map((name) => [name, podPeer(podOf(objects, name))]));
-  const peers = {
+  const peers: Record<string, Peer> = {
     ...own,
-    hook: podPeer(objects['Job/milena-scale-brokers'].spec.template),
-    'other-release': { ...own.shim, labels: { ...own.shim.labels, 'app.kubernetes.io/instance': 'other' } },
+    hook: podPeer(objects['Job/milena-scale-brokers']!.spec.template),
+    'other-release': { ...own.shim, labels: { ...own.shim!.labels, 'app.kubernetes.io/instance': 'other' } },
     // Labels alone must not admit a pod: the owner of another namespace can choose them.
     'other-namespace': { ...own.broker, namespace: 'elsewhere' },
     neighbour: { namespace: 'kafka', labels: { 'app.kubernetes.io/component': 'broker' } },
@@ -224,9 +271,9 @@ async function reachability(networkPolicy) {
     host: { address: '192.0.2.7' },
   };
   const entries = services.flatMap((service) =>
-    podOf(objects, service).spec.containers[0].ports.map(({ containerPort: port }) => {
+    podOf(objects, service).spec.containers[0].ports.map(({ containerPort: port }): [string, string] => {
       const names = Object.keys(peers).filter((name) =>
-        mayConnect(policies, { source: peers[name], target: own[service], port }),
+        mayConnect(policies, { source: peers[name]!, target: own[service]!, port }),
       );
       return [`${service}:${port}`, names.length === Object.keys(peers).length ? 'all' : names.sort().join(' ')];
     }),
@@ -273,8 +320,8 @@ async function checkNetworkPolicies() {
 }
 
 /** Kubernetes restarts the pods of a workload exactly when its pod template changes. */
-async function checkRestarts(defaults) {
-  async function expectRestarts(expected, values, directory = chart) {
+async function checkRestarts(defaults: Objects) {
+  async function expectRestarts(expected: string[], values: object, directory = chart) {
     const changed = await render(values, directory);
     const restarted = services.filter((each) => !isDeepStrictEqual(podOf(defaults, each), podOf(changed, each)));
     deepStrictEqual(restarted, expected, `${JSON.stringify(values)} restarts [${restarted}]`);
@@ -284,7 +331,7 @@ async function checkRestarts(defaults) {
     await expectRestarts([service], { [service]: { config: { 'ssl.enabled.protocols': 'TLSv1.3' } } });
     await expectRestarts([], { [service]: { replicas: 5 } });
   }
-  const copy = mkdtempSync(join(tmpdir(), 'milena-chart-'));
+  const copy = temporaryDirectory('milena-chart');
   cpSync(chart, copy, { recursive: true });
   const manifest = readFileSync(join(chart, 'Chart.yaml'), 'utf8');
   writeFileSync(join(copy, 'Chart.yaml'), manifest.replace(/^version: .*/m, 'version: 99.0.0'));
@@ -293,17 +340,17 @@ async function checkRestarts(defaults) {
 
 export async function run(note: Note) {
   await runCommand(helm(), ['lint', '--strict', chart]);
-  const rendered = {};
+  const rendered: Rendered = {};
   for (const [name, values] of Object.entries(variants)) rendered[name] = await render(values);
-  checkDefaults(rendered.default);
+  checkDefaults(rendered.default!);
   checkVariants(rendered);
   checkMachines(rendered);
   checkScalingHook(rendered);
-  await checkJoiningControllers(rendered.default);
+  await checkJoiningControllers(rendered.default!);
   await checkCustomResources();
-  await checkTieredStorage(rendered.default);
+  await checkTieredStorage(rendered.default!);
   await checkNetworkPolicies();
-  await checkRestarts(rendered.default);
+  await checkRestarts(rendered.default!);
   for (const [values, error] of rejections)
     await rejects(renderChart(values), error, `no error like ${error} for ${JSON.stringify(values)}`);
   note(`${Object.keys(variants).length} variants rendered, ${rejections.length} bad values rejected`);

@@ -1,10 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { version } from '../../release/archives.ts';
 import { buildahIn } from '../harness/images.ts';
 import { baseImage, npmDirectory } from '../harness/prerequisites.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title = 'the Dockerfile builds an image from the sources, and installs the packages that its base lacks';
 export const needs = ['buildah', 'baseImage', 'npm'];
@@ -15,7 +13,7 @@ export const covers = ['docker/Dockerfile', '.dockerignore', 'tools/build/', 'to
 const CERTIFICATES = '/etc/ssl/certs/ca-certificates.crt';
 
 /** Creates `localhost/base` and `localhost/builder`, in place of the default images, which cannot be pulled. */
-async function createBaseImages(buildah) {
+async function createBaseImages(buildah: ReturnType<typeof buildahIn>) {
   const container = await buildah('from', 'scratch');
   const add = (from: string, to: string) => buildah('copy', '--quiet', container, from, to);
   await buildah('add', '--quiet', container, baseImage(), '/');
@@ -34,18 +32,14 @@ async function createBaseImages(buildah) {
 
 // This case uses buildah, because the containers of an engine in its own network namespace reach no package registry.
 export async function run() {
-  const work = mkdtempSync(join(tmpdir(), 'milena-build-'));
-  try {
-    const buildah = buildahIn(work);
-    await createBaseImages(buildah);
-    const values = ['APP=broker', 'BASE=localhost/base', 'BUILDER=localhost/builder'];
-    const build = ['build', '--format', 'docker', '--pull-never', '-f', 'docker/Dockerfile', '-t', 'localhost/broker'];
-    await buildah(...build, ...values.flatMap((value) => ['--build-arg', value]), '.');
-    const container = await buildah('from', '--pull-never', 'localhost/broker');
-    await buildah('run', container, 'dpkg', '--status', 'libatomic1');
-    const printed = await buildah('run', container, 'tini', '-s', '--', '/opt/milena/entrypoint.sh', '--version');
-    expect(printed.includes(version), `the broker printed another version than ${version}: ${printed}`);
-  } finally {
-    rmSync(work, { recursive: true, force: true });
-  }
+  const work = temporaryDirectory('milena-build');
+  const buildah = buildahIn(work);
+  await createBaseImages(buildah);
+  const values = ['APP=broker', 'BASE=localhost/base', 'BUILDER=localhost/builder'];
+  const build = ['build', '--format', 'docker', '--pull-never', '-f', 'docker/Dockerfile', '-t', 'localhost/broker'];
+  await buildah(...build, ...values.flatMap((value) => ['--build-arg', value]), '.');
+  const container = await buildah('from', '--pull-never', 'localhost/broker');
+  await buildah('run', container, 'dpkg', '--status', 'libatomic1');
+  const printed = await buildah('run', container, 'tini', '-s', '--', '/opt/milena/entrypoint.sh', '--version');
+  expect(printed.includes(version), `the broker printed another version than ${version}: ${printed}`);
 }

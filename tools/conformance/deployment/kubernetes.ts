@@ -1,18 +1,34 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Note } from '../harness/case-context.ts';
+import type { AdminMethod, AdminRequest, AdminResponse } from '../harness/clients/admin-messages.ts';
 import { isrHistory } from '../harness/clients/isr-history.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { buildImages } from '../harness/images.ts';
 import { imageOfService, onlyService, renderChart, variants } from '../harness/kubernetes/chart.ts';
-import { dnsCacheSeconds, nodeAddress, startKubernetes } from '../harness/kubernetes/kubernetes.ts';
-import { releaseOf } from '../harness/kubernetes/release.ts';
+import { dnsCacheSeconds, nodeAddress, startKubernetes, type Kubernetes } from '../harness/kubernetes/kubernetes.ts';
+import { releaseOf, type HelmRelease } from '../harness/kubernetes/release.ts';
 import { scalingSteps } from '../harness/kubernetes/scaling.ts';
 import { createSecrets } from '../harness/kubernetes/secrets.ts';
 import { expect, spread, untilSlowly } from '../harness/process.ts';
 import { writeProperties } from '../harness/properties.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
+
+type Admin = ReturnType<typeof adminClients>;
+
+interface Context {
+  kubernetes: Kubernetes;
+  release: HelmRelease;
+  admin: Admin;
+  directory: string;
+}
+
+/** The release whose gateway is called, and curl's options for the user. */
+interface CallOptions {
+  release?: string;
+  user?: string[];
+}
 
 export const title =
   'in Kubernetes, scaling, upgrades and lost pods and volumes fail no record and take no partition below min.insync.replicas';
@@ -44,7 +60,7 @@ const values = {
 };
 
 /** The API server accepts every variant of the chart, without a warning of the restricted Pod Security level. */
-async function checkAdmission(kubernetes) {
+async function checkAdmission(kubernetes: Kubernetes) {
   const labels = {
     'pod-security.kubernetes.io/enforce': 'restricted',
     'pod-security.kubernetes.io/warn': 'restricted',
@@ -55,7 +71,7 @@ async function checkAdmission(kubernetes) {
     await kubernetes.kubectl(dryRun, { input: await renderChart(variant) });
 }
 
-async function importImages(kubernetes, images) {
+async function importImages(kubernetes: Kubernetes, images: Awaited<ReturnType<typeof buildImages>>) {
   for (const { image, file } of Object.values(images)) {
     await kubernetes.importImage(file);
     await kubernetes.tagImage(image, image.replace(/[^:]+$/, upgradeTag));
@@ -64,11 +80,15 @@ async function importImages(kubernetes, images) {
 }
 
 /** The clients of the stateless services, and the configuration of librdkafka, all as `admin`. */
-function adminClients(kubernetes, { directory, password }) {
+function adminClients(kubernetes: Kubernetes, { directory, password }: { directory: string; password: string }) {
   const ca = join(directory, 'ca.crt');
   const certificate = join(directory, 'admin.pem');
   const curl = ['-sS', '--fail-with-body', '--cacert', ca];
-  async function call(method: string, request, { release = 'milena', user = ['-u', `admin:${password}`] } = {}) {
+  async function call<Method extends AdminMethod>(
+    method: Method,
+    request: AdminRequest<Method>,
+    { release = 'milena', user = ['-u', `admin:${password}`] }: CallOptions = {},
+  ): Promise<AdminResponse<Method>> {
     const url = `https://${release}-gateway.${domain}:8080/milena.admin.v1.${method}`;
     return JSON.parse(
       (await kubernetes.run('curl', [...curl, '--json', JSON.stringify(request), ...user, url])).stdout,
@@ -82,9 +102,9 @@ function adminClients(kubernetes, { directory, password }) {
       'sasl.username': 'admin',
       'sasl.password': password,
     },
-    quorum: async (options) => (await call('QuorumService/GetQuorum', {}, options)).quorum,
-    broker: async (id) => (await call('BrokerService/GetBroker', { name: `brokers/${id}` })).broker,
-    async registerSchema() {
+    quorum: async (options?: CallOptions) => (await call('QuorumService/GetQuorum', {}, options)).quorum!,
+    broker: async (id: number) => (await call('BrokerService/GetBroker', { name: `brokers/${id}` })).broker!,
+    async registerSchema(): Promise<{ id: number }> {
       const url = `https://milena-registry.${domain}:8081/subjects/orders-value/versions`;
       const request = ['--json', JSON.stringify({ schema: '"string"' }), '-u', `admin:${password}`, url];
       return JSON.parse((await kubernetes.run('curl', [...curl, ...request])).stdout);
@@ -107,7 +127,7 @@ function adminClients(kubernetes, { directory, password }) {
 }
 
 /** Waits until the stateless services respond through their Services, and returns the quorum's three voters. */
-async function checkServices(admin) {
+async function checkServices(admin: Admin) {
   await untilSlowly('the shim to respond', 60_000, async () => (await admin.shimStatus()) === 'imok');
   const { voters } = await untilSlowly('the gateway to respond', 60_000, () => admin.quorum().catch(() => undefined));
   const { id } = await untilSlowly('the registry to respond', 60_000, () =>
@@ -115,26 +135,29 @@ async function checkServices(admin) {
   );
   expect(id === 1, `the only schema has the id ${id}`);
   await untilSlowly('the gateway to reach the registry', 60_000, () => admin.subjects().catch(() => undefined));
-  const ids = voters.map(({ nodeId }) => nodeId).sort();
+  const ids = voters!.map(({ nodeId }) => nodeId).sort();
   expect(ids.join() === '1001,1002,1003', `the voters are ${ids}`);
   return voters;
 }
 
-async function checkInstallation({ kubernetes, release, admin }) {
+async function checkInstallation({ kubernetes, release, admin }: Context) {
   await checkServices(admin);
   const brokers = await release.cli('broker', 'list');
   expect(brokers.match(/zone-a/g)?.length === 3, `the racks of the brokers are not the node's zone:\n${brokers}`);
-  const [{ spec }] = await release.pods();
+  const { spec } = (await release.pods())[0]!;
   const { machineId } = await admin.broker(1);
   expect(machineId === spec.nodeName, `the machine of broker 1 is ${machineId}, and its node ${spec.nodeName}`);
-  const anonymous = await admin.quorum({ user: [] }).catch(({ message }) => message);
-  expect(/unauthenticated/.test(anonymous), `the gateway did not require authentication: ${JSON.stringify(anonymous)}`);
+  const anonymous = await admin.quorum({ user: [] }).catch(({ message }: Error) => message);
+  expect(
+    typeof anonymous === 'string' && /unauthenticated/.test(anonymous),
+    `the gateway did not require authentication: ${JSON.stringify(anonymous)}`,
+  );
   const plaintext = await kubernetes.run('kcat', ['-b', bootstrap, '-L', '-m', '3'], { anyExit: true });
   expect(plaintext.code !== 0, 'a broker served a client without TLS and SASL');
 }
 
 /** Gives one service a new image tag. All its pods must be replaced, and no other pod. */
-async function upgradeAlone(release, service: string) {
+async function upgradeAlone(release: HelmRelease, service: string) {
   const before = new Set((await release.pods()).map(({ metadata }) => metadata.uid));
   await release.apply({ [service]: { image: { tag: upgradeTag } } });
   for (const { metadata } of await release.pods()) {
@@ -147,7 +170,7 @@ async function upgradeAlone(release, service: string) {
   }
 }
 
-async function replaceVolume(release, pod: string) {
+async function replaceVolume(release: HelmRelease, pod: string) {
   const identity = async () => readFileSync(join(await release.logDirectory(pod), 'meta.properties'), 'utf8');
   const before = await identity();
   await release.replaceVolume(pod);
@@ -157,7 +180,7 @@ async function replaceVolume(release, pod: string) {
 }
 
 /** The steps that run under load, by name. Controller 1001 keeps its volume, and so the whole metadata log. */
-function disruptions({ kubernetes, release, admin }) {
+function disruptions({ kubernetes, release, admin }: Context): Record<string, () => Promise<void>> {
   const deletePods = (...args: string[]) => release.kubectl(['delete', 'pod', ...args]).then(release.settled);
   const upgrades = Object.keys(imageOfService).map((each) => [`upgrade ${each}`, () => upgradeAlone(release, each)]);
   return {
@@ -183,7 +206,7 @@ function disruptions({ kubernetes, release, admin }) {
 }
 
 /** Runs the disruptions under a producer inside the cluster, and reads the records back through the node ports. */
-async function disruptUnderLoad(context, note: Note) {
+async function disruptUnderLoad(context: Context, note: Note) {
   const { kubernetes, release, admin, directory } = context;
   const { launcher } = kubernetes;
   await release.cli('topic', 'create', topic, '--partitions', `${partitions}`);
@@ -210,9 +233,9 @@ async function disruptUnderLoad(context, note: Note) {
   }
 }
 
-async function checkIsrHistory(release, note: Note) {
+async function checkIsrHistory(release: HelmRelease, note: Note) {
   const logDirectory = await release.logDirectory('milena-controller-1001');
-  const isTooSmall = ({ isr }) => isr.length < minInsyncReplicas;
+  const isTooSmall = ({ isr }: { isr: readonly number[] }) => isr.length < minInsyncReplicas;
   // The registry may create its topic while the installation has only one active broker, which is then the whole ISR.
   const readHistory = async () => {
     const all = await isrHistory(logDirectory);
@@ -237,7 +260,7 @@ async function checkIsrHistory(release, note: Note) {
 }
 
 export async function run(note: Note) {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-chart-'));
+  const directory = temporaryDirectory('milena-chart');
   const images = await buildImages(directory);
   const kubernetes = await startKubernetes({ lifetimeMs: timeoutMs, volumes: 10 });
   const release = releaseOf(kubernetes, { name: 'milena', namespace });

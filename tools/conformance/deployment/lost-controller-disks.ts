@@ -12,7 +12,7 @@ import {
   WAIT_MS,
 } from '../harness/lost-controllers.ts';
 import { expect } from '../harness/process.ts';
-import { readProperties, writeProperties } from '../harness/properties.ts';
+import { readProperties, writeProperties, type Properties } from '../harness/properties.ts';
 
 export const title = 'empty controllers found no cluster beside brokers that have one, whether those run or not';
 export const needs = ['kcat'];
@@ -26,14 +26,14 @@ const FOUNDING_MS = 8_000;
 
 function brokerConfigOf(cluster: Cluster, id: number) {
   const { argv } = cluster.process('broker', id);
-  return argv[argv.indexOf('--config') + 1];
+  return argv[argv.indexOf('--config') + 1]!;
 }
 
-function configure(path, keys) {
+function configure(path: string, keys: Properties) {
   writeProperties(path, { ...readProperties(path), 'storage.auto.format': 'true', ...keys });
 }
 
-function startEmptyControllers(cluster: Cluster, keys) {
+function startEmptyControllers(cluster: Cluster, keys: Properties) {
   for (const id of cluster.ids('controller')) {
     configure(configOf(cluster, id), { 'controller.quorum.auto.bootstrap': 'true', ...keys });
     cluster.restart('controller', id);
@@ -44,7 +44,8 @@ async function expectWaiting(cluster: Cluster, reason: RegExp) {
   const ids = cluster.ids('controller');
   for (const id of ids) await untilNotReady(cluster, 'controller', id, reason);
   await delay(FOUNDING_MS);
-  const isFormatted = (id) => existsSync(join(readProperties(configOf(cluster, id))['log.dirs'], 'meta.properties'));
+  const isFormatted = (id: number) =>
+    existsSync(join(readProperties(configOf(cluster, id))['log.dirs']!, 'meta.properties'));
   expect(!ids.some(isFormatted), 'the controllers founded a cluster');
 }
 
@@ -68,7 +69,7 @@ export async function run(_note: Note, { startCluster }: CaseContext) {
     for (const id of brokers) {
       const config = brokerConfigOf(cluster, id);
       configure(config, {});
-      rmSync(readProperties(config)['log.dirs'], { recursive: true });
+      rmSync(readProperties(config)['log.dirs']!, { recursive: true });
       cluster.restart('broker', id);
     }
     for (const id of brokers) await cluster.isReady('broker', id, 2 * WAIT_MS);

@@ -1,19 +1,29 @@
 import { once } from 'node:events';
-import { globSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type * as Receiver from '../../../apps/milena/test/otlp-receiver.ts';
 import { loadSource } from '../../generate/load-source.ts';
 import { version } from '../../release/archives.ts';
 import { startArchiveCluster, WITHOUT_NODE } from '../harness/archive-cluster.ts';
-import { buildArchives, unpackArchives } from '../harness/archives.ts';
+import { buildArchives, unpackArchives, type Release } from '../harness/archives.ts';
 import type { Note } from '../harness/case-context.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import { olderNodes } from '../harness/prerequisites.ts';
-import { expect, run as runCommand, until } from '../harness/process.ts';
+import { expect, run as runCommand, until, type RunOptions, type RunResult } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
+
+type Archive = Release[string];
+
+/** A component of an SBOM, or a package.json. */
+interface Package {
+  name: string;
+  version: string;
+}
 
 export const title =
   'the release archives form a cluster without Node or the repository: five codecs, a consumer group and tracing';
@@ -26,18 +36,20 @@ const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 const RECORDS_PER_CODEC = 100;
 
 const mib = (bytes: number) => `${(bytes / 2 ** 20).toFixed(0)} MiB`;
-const launch = ({ command }, args: string[], options = {}) =>
+const launch = ({ command }: Archive, args: string[], options: RunOptions = {}) =>
   runCommand(command, args, { cwd: tmpdir(), ...options, env: { ...WITHOUT_NODE, ...options.env } });
 
 /** Checks --version and --help, and that the SBOM lists every package in the archive. */
-async function checkContent(service: string, archive, note: Note) {
+async function checkContent(service: string, archive: Archive, note: Note) {
   const { home, archiveBytes } = archive;
   const printed = (await launch(archive, ['--version'])).stdout.trim();
   expect(printed === version, `${service} --version printed ${printed}`);
   expect((await launch(archive, ['--help'])).stdout.startsWith('Usage: milena'), `${service} --help printed no usage`);
-  const json = (path: string) => JSON.parse(readFileSync(join(home, path), 'utf8'));
-  const listed = json('sbom.cdx.json').components.map((each) => `${each.name}@${each.version}`);
-  const packages = globSync('lib/**/node_modules/{*,@*/*}/package.json', { cwd: home }).map(json);
+  const json = <Content>(path: string): Content => JSON.parse(readFileSync(join(home, path), 'utf8'));
+  const listed = json<{ components: Package[] }>('sbom.cdx.json').components.map(
+    (each) => `${each.name}@${each.version}`,
+  );
+  const packages = globSync('lib/**/node_modules/{*,@*/*}/package.json', { cwd: home }).map(json<Package>);
   const missing = packages.map((each) => `${each.name}@${each.version}`).filter((each) => !listed.includes(each));
   expect(packages.length > 0 && missing.length === 0, `the SBOM of ${service} lacks ${missing}`);
   const hasRocksDb = packages.some(({ name }) => name === 'rocksdb-native');
@@ -57,9 +69,9 @@ async function checkContent(service: string, archive, note: Note) {
 }
 
 /** A broker that lacks a module, or has an old Node, exits with one line before it touches a log directory. */
-async function checkBrokenInstallation(broker) {
+async function checkBrokenInstallation(broker: Archive) {
   const args = ['--config', join(broker.home, 'config', 'broker.properties'), '--set', `log.dirs=${broker.home}/data`];
-  const rejects = ({ code, stderr }, text: string) =>
+  const rejects = ({ code, stderr }: RunResult, text: string) =>
     expect(code === 1 && /^broker: .*\n$/.test(stderr) && stderr.includes(text), `${text}: exit ${code}, ${stderr}`);
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:1' };
   for (const name of ['snappy', 'lz4-napi', 'rocksdb-native', '@node-rs/crc32', '@opentelemetry/sdk-trace']) {
@@ -69,10 +81,10 @@ async function checkBrokenInstallation(broker) {
     renameSync(`${path}.hidden`, path);
   }
   const main = join(broker.home, 'lib', 'broker', 'main.js');
-  rejects(await runCommand(olderNodes()[0], [main, ...args], { anyExit: true }), 'Node 24 or later is required');
+  rejects(await runCommand(olderNodes()[0]!, [main, ...args], { anyExit: true }), 'Node 24 or later is required');
 }
 
-async function checkRecords(cluster: Cluster, cli) {
+async function checkRecords(cluster: Cluster, cli: Archive) {
   const client = ['-b', cluster.bootstrap, '--command-config', join(cli.home, 'config', 'cli.properties')];
   await launch(cli, ['topic', 'create', 'codecs', '--partitions', '1', ...client]);
   // Long, repetitive values, because librdkafka does not compress a batch that would not shrink.
@@ -98,12 +110,14 @@ async function checkConsole(cluster: Cluster) {
 }
 
 /** The stateless services each serve a request, and all five services export spans. */
-async function checkTraces(cluster: Cluster, receiver) {
+async function checkTraces(cluster: Cluster, receiver: { spans: readonly { service: string }[] }) {
   const call = adminCallers['JSON over HTTP']({ http: cluster.listener('gateway', 201, 'HTTP') });
   await call('TopicService/ListTopics', {});
   await openZookeeperSession(cluster.listener('zookeeper', 301, 'ZOOKEEPER'));
   // Only a registration loads the parsers, which are a file of their own in the archive.
-  const registered = await registryCalls(cluster)('POST', '/subjects/codecs-value/versions', { schema: '"string"' });
+  const registered = await registryCalls(cluster)<{ id: number }>('POST', '/subjects/codecs-value/versions', {
+    schema: '"string"',
+  });
   expect(registered.body.id === 1, `failed to register a schema: ${JSON.stringify(registered)}`);
   for (const name of ['controller', 'broker', 'gateway', 'shim', 'registry'])
     await until(`a span of a ${name}`, 30_000, () => receiver.spans.some(({ service }) => service.startsWith(name)));
@@ -125,21 +139,22 @@ async function openZookeeperSession(address: string) {
 }
 
 export async function run(note: Note) {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-archives-'));
+  const directory = temporaryDirectory('milena-archives');
   const built = join(directory, 'built');
   const data = join(directory, 'data');
-  const receiver = await (await loadSource('apps/milena/test/otlp-receiver.ts')).OtlpReceiver.start();
-  let cluster;
+  const { OtlpReceiver }: typeof Receiver = await loadSource('apps/milena/test/otlp-receiver.ts');
+  const receiver = await OtlpReceiver.start();
+  let cluster: Cluster | undefined;
   try {
     await buildArchives(built, { level: 1 });
     await runCommand('sha256sum', ['--check', 'SHA256SUMS'], { cwd: built });
     const release = await unpackArchives(built, directory);
     for (const [service, archive] of Object.entries(release)) await checkContent(service, archive, note);
-    await checkBrokenInstallation(release.broker);
+    await checkBrokenInstallation(release.broker!);
     mkdirSync(data);
     const counts = { controller: 1, broker: 1, gateway: 1, zookeeper: 1, registry: 1 };
     ({ cluster } = await startArchiveCluster({ release, counts, directory: data, env: receiver.environment }));
-    await checkRecords(cluster, release.cli);
+    await checkRecords(cluster, release.cli!);
     await checkConsole(cluster);
     await checkTraces(cluster, receiver);
     expect(!cluster.recentLog().includes('configuration warning'), 'a sample configuration causes a warning');
@@ -147,6 +162,5 @@ export async function run(note: Note) {
   } finally {
     await cluster?.stop();
     receiver.stop();
-    rmSync(directory, { recursive: true, force: true });
   }
 }

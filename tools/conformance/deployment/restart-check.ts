@@ -7,6 +7,17 @@ import { milena, milenaJson, startCluster, type Cluster } from '../harness/clust
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { expect, run as execute, until } from '../harness/process.ts';
 
+/** The body of `/restart-check`. */
+interface Check {
+  safe: boolean;
+  reasons: string[];
+  underMinIsr?: { count: number };
+  neverSafe?: { count: number };
+  quorum?: { remainingVoters: number[] };
+}
+
+type Accepts = (check: Check) => boolean;
+
 export const title =
   'the restart check and /readyz?isr=true gate a rolling restart, with KRaft, combined nodes and in ZooKeeper mode';
 export const needs = ['kcat'];
@@ -32,34 +43,34 @@ async function get(cluster: Cluster, role: ProcessRole, id: number, path: string
 }
 
 /** Polls `/restart-check` until `accepts` returns true for its body. */
-function untilCheck(cluster: Cluster, role: ProcessRole, id: number, what: string, accepts) {
+function untilCheck(cluster: Cluster, role: ProcessRole, id: number, what: string, accepts: Accepts) {
   return until(`the restart check of ${role} ${id} to report ${what}`, withinMs, async () => {
     const { status, text } = await get(cluster, role, id, '/restart-check');
     if (status === 0) return false;
-    const check = JSON.parse(text);
+    const check: Check = JSON.parse(text);
     expect(status === (check.safe ? 200 : 503), `status ${status} with ${text}`);
     return accepts(check) && check;
   });
 }
 
-const untilSafe = (cluster: Cluster, role: ProcessRole, id) =>
+const untilSafe = (cluster: Cluster, role: ProcessRole, id: number) =>
   untilCheck(cluster, role, id, 'safe', ({ safe }) => safe);
 
 /** The first result must not be safe. On a loaded machine it may be inconclusive, so the details are awaited. */
-async function expectUnsafe(cluster: Cluster, role: ProcessRole, id, what: string, accepts) {
+async function expectUnsafe(cluster: Cluster, role: ProcessRole, id: number, what: string, accepts: Accepts) {
   const { status, text } = await get(cluster, role, id, '/restart-check');
   expect(status === 503, `${role} ${id} should report ${what}: ${status} ${text}`);
   return untilCheck(cluster, role, id, what, accepts);
 }
 
-function untilInSync(cluster: Cluster, role: ProcessRole, id) {
+function untilInSync(cluster: Cluster, role: ProcessRole, id: number) {
   return until(`${role} ${id} to be in sync`, withinMs, async () => {
     return (await get(cluster, role, id, '/readyz?isr=true')).status === 200;
   });
 }
 
 async function expectExit(cluster: Cluster, code: number, ...args: string[]) {
-  const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
+  const gateway = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
   const command = [milena, 'broker', 'restart-check', ...args, '--admin-server', gateway];
   const result = await execute(process.execPath, command, { anyExit: true, timeoutMs: 2 * withinMs });
   expect(
@@ -79,12 +90,12 @@ async function stop(cluster: Cluster, role: ProcessRole, id: number) {
   await cluster.exited(role, id, withinMs);
 }
 
-const losesMinIsr = ({ underMinIsr }) => underMinIsr?.count === 3;
-const losesMajority = ({ quorum }) => quorum?.remainingVoters.length === 1;
+const losesMinIsr = ({ underMinIsr }: Check) => underMinIsr?.count === 3;
+const losesMajority = ({ quorum }: Check) => quorum?.remainingVoters.length === 1;
 
 async function brokers(cluster: Cluster) {
   await createTopic(cluster, 'single', 1);
-  await untilCheck(cluster, 'broker', 1, 'a warning', ({ safe, neverSafe }) => safe && neverSafe.count === 1);
+  await untilCheck(cluster, 'broker', 1, 'a warning', ({ safe, neverSafe }) => safe && neverSafe!.count === 1);
   await expectExit(cluster, 1, '1', '--strict');
   await expectExit(cluster, 3, '77', '--wait');
 
@@ -93,16 +104,18 @@ async function brokers(cluster: Cluster) {
   await expectUnsafe(cluster, 'broker', 1, 'three partitions', losesMinIsr);
   const output = await expectExit(cluster, 124, '2', '--wait', '--timeout', '2s');
   expect(/topics\/orders\/partitions\/0 +under min ISR/.test(output), `the CLI does not list the partition: ${output}`);
-  const call = adminCallers['JSON over HTTP']({ http: cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP') });
+  const call = adminCallers['JSON over HTTP']({
+    http: cluster.listener('gateway', cluster.ids('gateway')[0]!, 'HTTP'),
+  });
   const { restartCheck } = await call('ClusterService/GetRestartCheck', { nodeId: 1 });
   expect(
-    restartCheck.safe === false && restartCheck.underMinIsr.partitionCount === 3,
+    restartCheck!.safe === false && restartCheck!.underMinIsr!.partitionCount === 3,
     `admin API: ${JSON.stringify(restartCheck)}`,
   );
 
   // Broker 3 can register again when it is fenced.
   await until('broker 3 to be fenced', withinMs, async () =>
-    (await metadataOf(cluster.bootstrap, 'orders')).topics[0].partitions.every(({ isrs }) => isrs.length === 2),
+    (await metadataOf(cluster.bootstrap, 'orders')).topics[0]!.partitions.every(({ isrs }) => isrs.length === 2),
   );
 
   // Broker 3 cannot rejoin the ISR of a partition whose leader is paused.
@@ -123,6 +136,7 @@ async function brokers(cluster: Cluster) {
 
 async function controllers(cluster: Cluster) {
   const [first, second, third] = cluster.ids('controller');
+  expect(first !== undefined && second !== undefined && third !== undefined, 'the case needs three controllers');
   for (const id of [first, second, third]) await untilInSync(cluster, 'controller', id);
   await untilSafe(cluster, 'controller', first);
   await cluster.kill9('controller', third);
@@ -133,7 +147,7 @@ async function controllers(cluster: Cluster) {
   await until('/readyz to fail', withinMs, async () => (await get(cluster, 'broker', 3, '/readyz')).status === 503);
   const latched = await get(cluster, 'broker', 3, '/readyz?isr=true');
   expect(latched.status === 200, `a broker without a controller left its Service: ${latched.text}`);
-  await expectUnsafe(cluster, 'broker', 3, 'stale metadata', ({ reasons }) => /is unknown/.test(reasons[0]));
+  await expectUnsafe(cluster, 'broker', 3, 'stale metadata', ({ reasons }) => /is unknown/.test(reasons[0]!));
   await expectExit(cluster, 1, '3');
 
   for (const id of [second, third]) cluster.restart('controller', id);
@@ -142,7 +156,7 @@ async function controllers(cluster: Cluster) {
 }
 
 /** Stops broker 3, expects the check of broker 1 to satisfy `accepts`, and restarts broker 3. */
-async function restartOne(cluster: Cluster, accepts) {
+async function restartOne(cluster: Cluster, accepts: Accepts) {
   await untilSafe(cluster, 'broker', 1);
   await stop(cluster, 'broker', 3);
   await expectUnsafe(cluster, 'broker', 1, 'what depends on it', accepts);
@@ -160,7 +174,7 @@ async function coldStart(cluster: Cluster) {
   for (const id of [1, 2]) await untilInSync(cluster, 'broker', id);
 }
 
-async function on(starting, scenario) {
+async function on(starting: Promise<Cluster>, scenario: (cluster: Cluster) => Promise<void>) {
   const cluster = await starting;
   try {
     await createTopic(cluster, 'orders', 3);

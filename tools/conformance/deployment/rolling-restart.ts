@@ -1,6 +1,8 @@
 import type { ProcessRole } from '@milena/model';
+import type { Quorum } from '@milena/proto/admin/quorum';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
+import type { SparseJson } from '../harness/clients/admin-messages.ts';
 import { configOf, startJoiner } from '../harness/clients/controllers.ts';
 import { disksAgree } from '../harness/clients/metadata-on-disks.ts';
 import { startWriters } from '../harness/clients/metadata-writers.ts';
@@ -26,7 +28,7 @@ const responseWithinMs = 5_000;
 
 /** Describes the quorum through the admin gateway. */
 function quorumOf(cluster: Cluster) {
-  const [gateway] = cluster.ids('gateway');
+  const gateway = cluster.ids('gateway')[0]!;
   return adminCallers['JSON over HTTP']({ http: cluster.listener('gateway', gateway, 'HTTP') })(
     'QuorumService/GetQuorum',
     {},
@@ -34,7 +36,7 @@ function quorumOf(cluster: Cluster) {
 }
 
 /** Waits until `accepts` returns true for the quorum description. */
-function untilQuorum(what: string, cluster: Cluster, accepts) {
+function untilQuorum(what: string, cluster: Cluster, accepts: (quorum: SparseJson<Quorum>) => boolean) {
   return until(what, 60_000, async () => {
     const quorum = (await quorumOf(cluster).catch(() => undefined))?.quorum;
     return quorum !== undefined && accepts(quorum) ? quorum : undefined;
@@ -42,12 +44,13 @@ function untilQuorum(what: string, cluster: Cluster, accepts) {
 }
 
 /** Waits until exactly `ids` are the voters and all have caught up. */
-function untilLevel(cluster: Cluster, ids) {
-  const isLevel = ({ nodeId, lag }) => ids.includes(nodeId) && lag !== undefined && Number(lag) < 50;
+function untilLevel(cluster: Cluster, ids: number[]) {
+  const isLevel = ({ nodeId, lag }: NonNullable<SparseJson<Quorum>['voters']>[number]) =>
+    ids.includes(nodeId!) && lag !== undefined && Number(lag) < 50;
   return untilQuorum(
     `voters ${ids} to be level`,
     cluster,
-    ({ voters }) => voters.length === ids.length && voters.every(isLevel),
+    ({ voters }) => voters!.length === ids.length && voters!.every(isLevel),
   );
 }
 
@@ -81,9 +84,12 @@ async function restartBrokers(cluster: Cluster) {
 }
 
 /** Adds a controller with a new ID and disk, then removes an old one. Returns the new voters. */
-async function replace(cluster: Cluster, { old, id, voters, note }) {
-  const steps = [];
-  const step = async (name: string, work) => {
+async function replace(
+  cluster: Cluster,
+  { old, id, voters, note }: { old: number; id: number; voters: number[]; note: Note },
+) {
+  const steps: string[] = [];
+  const step = async <Result>(name: string, work: Promise<Result>) => {
     const started = performance.now();
     const result = await work;
     steps.push(`${name} ${((performance.now() - started) / 1000).toFixed(1)} s`);
@@ -91,13 +97,13 @@ async function replace(cluster: Cluster, { old, id, voters, note }) {
   };
   const bootstrap = voters.map((each) => cluster.listener('controller', each, 'CONTROLLER'));
   await step('formatted', startJoiner(cluster, { id, model: old, bootstrap }));
-  const follows = ({ observers }) => observers.some(({ nodeId }) => nodeId === id);
+  const follows = ({ observers }: SparseJson<Quorum>) => observers!.some(({ nodeId }) => nodeId === id);
   await step('follows', untilQuorum(`${id} to follow`, cluster, follows));
   const at = ['--bootstrap-controller', bootstrap.join()];
   await step('added', milenaJson('quorum', 'add-controller', `${id}`, ...at));
   const wider = await step('level', untilLevel(cluster, [...voters, id]));
-  const { directoryId } = wider.voters.find(({ nodeId }) => nodeId === old);
-  const remove = ['remove-controller', '--controller-id', `${old}`, '--controller-directory-id', directoryId];
+  const { directoryId } = wider.voters!.find(({ nodeId }) => nodeId === old)!;
+  const remove = ['remove-controller', '--controller-id', `${old}`, '--controller-directory-id', directoryId!];
   await step('removed', milenaJson('quorum', ...remove, ...at));
   const left = [...voters.filter((each) => each !== old), id];
   await step('level', untilLevel(cluster, left));
@@ -110,13 +116,13 @@ async function replace(cluster: Cluster, { old, id, voters, note }) {
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 3, brokers: 3, gateways: 1 });
   const first = cluster.ids('controller');
-  const [gateway] = cluster.ids('gateway');
+  const gateway = cluster.ids('gateway')[0]!;
   const load = startWriters({ bootstrap: cluster.bootstrap, gateway: cluster.listener('gateway', gateway, 'HTTP') });
-  const timed = async (what: string, work) => {
+  const timed = async <Result>(what: string, work: () => Promise<Result>) => {
     const started = performance.now();
     const before = load.acknowledged();
     const result = await work();
-    const writes = load.acknowledged().map((count, index) => count - before[index]);
+    const writes = load.acknowledged().map((count, index) => count - before[index]!);
     expect(Math.min(...writes) > 0, `no write was acknowledged while ${what}: ${writes}`);
     note(
       `${what}: ${((performance.now() - started) / 1000).toFixed(1)} s, ${writes.join(' and ')} writes acknowledged`,
@@ -134,7 +140,10 @@ export async function run(note: Note, { startCluster }: CaseContext) {
       return now;
     });
     expect(!voters.some((id) => first.includes(id)), `old voters are left: ${voters}`);
-    expect(configOf(cluster, voters[0]) !== configOf(cluster, first[0]), 'the new controllers have files of their own');
+    expect(
+      configOf(cluster, voters[0]!) !== configOf(cluster, first[0]!),
+      'the new controllers have files of their own',
+    );
     const writers = await load.stop();
     for (const { name, failures, retries, acknowledged, slowestMs } of writers) {
       expect(failures.length === 0, `${name}: ${failures.length} writes failed: ${failures.slice(0, 3).join('; ')}`);

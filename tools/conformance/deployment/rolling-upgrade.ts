@@ -1,14 +1,15 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ProcessRole } from '@milena/model';
 import { startArchiveCluster } from '../harness/archive-cluster.ts';
-import { buildArchives, buildArchivesOf, unpackArchives } from '../harness/archives.ts';
+import { buildArchives, buildArchivesOf, unpackArchives, type Release } from '../harness/archives.ts';
 import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
-import { verifyLoad, startLoad } from '../harness/clients/load.ts';
+import { verifyLoad, startLoad, type Load } from '../harness/clients/load.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title =
   'no record or schema is lost or fails while each node is upgraded from the archives of the previous commit, and downgraded again';
@@ -24,7 +25,7 @@ const partitions = 6;
 const WITHIN_MS = 120_000;
 
 /** Waits until the next node may stop: all ISRs are complete, all voters have caught up, and records are acknowledged. */
-async function untilRecovered(cluster: Cluster, load) {
+async function untilRecovered(cluster: Cluster, load: Load) {
   for (const id of cluster.ids('broker')) await cluster.inEveryIsr(topic, id, WITHIN_MS);
   // The monitoring endpoint, unlike the admin API, is the same in both versions.
   for (const id of cluster.ids('controller')) {
@@ -37,31 +38,31 @@ async function untilRecovered(cluster: Cluster, load) {
   await until('more acknowledgements', WITHIN_MS, () => load.rows().length > before + 100);
 }
 
-async function createTopic(cluster: Cluster, release, name: string) {
+async function createTopic(cluster: Cluster, release: Release, name: string) {
   const settings = ['--partitions', `${partitions}`, '--replication-factor', '3', '--config', 'min.insync.replicas=2'];
-  await runCommand(release.cli.command, ['topic', 'create', name, ...settings, '-b', cluster.bootstrap]);
+  await runCommand(release.cli!.command, ['topic', 'create', name, ...settings, '-b', cluster.bootstrap]);
 }
 
 /** Registers a new schema at each registry, and checks that every registry returns all schemas in `ids`, a map by id. */
-async function registerSchemas(cluster: Cluster, ids) {
+async function registerSchemas(cluster: Cluster, ids: Map<number, string>) {
   const registries = cluster.ids('registry').map((id) => registryCalls(cluster, id));
   for (const call of registries) {
     const name = `Schema${ids.size}`;
     const schema = JSON.stringify({ type: 'record', name, fields: [] });
-    const { status, body } = await call('POST', `/subjects/${name}/versions`, { schema });
+    const { status, body } = await call<{ id: number }>('POST', `/subjects/${name}/versions`, { schema });
     expect(status === 200 && !ids.has(body.id), `registering ${name} returned ${JSON.stringify(body)}`);
     ids.set(body.id, name);
   }
   for (const call of registries) {
     for (const [id, name] of ids) {
-      const { body } = await call('GET', `/schemas/ids/${id}`);
+      const { body } = await call<{ schema?: string }>('GET', `/schemas/ids/${id}`);
       expect(body.schema?.includes(`"${name}"`), `schema ${id} is not ${name}: ${JSON.stringify(body)}`);
     }
   }
 }
 
 export async function run(note: Note) {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-upgrade-'));
+  const directory = temporaryDirectory('milena-upgrade');
   const at = (name: string) => join(directory, name);
   let started;
   let load;
@@ -77,9 +78,9 @@ export async function run(note: Note) {
     await createTopic(cluster, previous, topic);
     load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 200, directory });
     await untilRecovered(cluster, load);
-    const schemaIds = new Map();
+    const schemaIds = new Map<number, string>();
     await registerSchemas(cluster, schemaIds);
-    const roles = Object.keys(counts);
+    const roles: ProcessRole[] = ['controller', 'broker', 'gateway', 'zookeeper', 'registry'];
     const directions = [
       { name: 'upgrade', release: current, order: roles },
       { name: 'downgrade', release: previous, order: roles.toReversed() },
@@ -104,6 +105,5 @@ export async function run(note: Note) {
   } finally {
     load?.kill();
     await started?.cluster.stop();
-    rmSync(directory, { recursive: true, force: true });
   }
 }

@@ -1,6 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ProcessRole } from '@milena/model';
@@ -8,7 +7,8 @@ import type { Note } from '../harness/case-context.ts';
 import { health } from '../harness/clients/grpc-health.ts';
 import { milena, root } from '../harness/cluster.ts';
 import { expect, run as runCommand, until, withDetails } from '../harness/process.ts';
-import { reservePort, writeProperties } from '../harness/properties.ts';
+import { reservePort, writeProperties, type Properties, type AnyProperties } from '../harness/properties.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title =
   'each service starts alone, reports NOT_SERVING without a quorum, exits with 0, and rejects a bad config key with 2';
@@ -33,7 +33,12 @@ async function services(directory: string) {
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.voters': addresses.map((each, index) => `${101 + index}@${each}`).join(','),
   });
-  function service(app: string, id: number, role: ProcessRole, { grpc, monitor, ...keys }) {
+  function service(
+    app: string,
+    id: number,
+    role: ProcessRole,
+    { grpc, monitor, ...keys }: Properties & { grpc: string; monitor: string },
+  ) {
     return {
       app,
       grpc,
@@ -45,7 +50,7 @@ async function services(directory: string) {
         ...(role === 'controller' ? quorum(voters) : quorum(absent)),
         'monitor.listeners': `HTTP://${monitor}`,
         ...keys,
-      },
+      } satisfies Properties,
     };
   }
   const internal = await address();
@@ -85,16 +90,18 @@ async function services(directory: string) {
   ];
 }
 
+type Service = Awaited<ReturnType<typeof services>>[number];
+
 /** HTTP status of a monitoring endpoint. */
-async function page(monitor, path: string) {
+async function page(monitor: string, path: string) {
   const response = await fetch(`http://${monitor}${path}`, { signal: AbortSignal.timeout(2_000) });
   await response.arrayBuffer();
   return response.status;
 }
 
-const main = (app) => join(root, 'dist', 'apps', app, 'main.js');
+const main = (app: string) => join(root, 'dist', 'apps', app, 'main.js');
 
-async function aloneAndStopped({ app, grpc, monitor, properties }, directory: string, note: Note) {
+async function aloneAndStopped({ app, grpc, monitor, properties }: Service, directory: string, note: Note) {
   mkdirSync(join(directory, app));
   const config = join(directory, app, 'server.properties');
   writeProperties(config, properties);
@@ -144,9 +151,9 @@ async function aloneAndStopped({ app, grpc, monitor, properties }, directory: st
 }
 
 /** An invalid, a missing and a misspelt config key each cause exit code 2 and one line that names the key. */
-async function badKeys({ app, properties }, directory: string, note: Note) {
+async function badKeys({ app, properties }: Service, directory: string, note: Note) {
   const { 'process.roles': _roles, ...withoutRoles } = properties;
-  const bad = [
+  const bad: [string, AnyProperties][] = [
     ['node.id', { ...properties, 'node.id': 'seven' }],
     ['process.roles', withoutRoles],
     ['log.segmnt.bytes', { ...properties, 'log.segmnt.bytes': '1048576' }],
@@ -163,20 +170,16 @@ async function badKeys({ app, properties }, directory: string, note: Note) {
       outcome.code === 2,
       `${app} with a bad ${key} ended with ${outcome.code ?? outcome.signal}: ${outcome.stderr}`,
     );
-    expect(lines.length === 1 && lines[0].includes(key), `${app} does not name ${key} in one line: ${outcome.stderr}`);
+    expect(lines.length === 1 && lines[0]!.includes(key), `${app} does not name ${key} in one line: ${outcome.stderr}`);
   }
   note(`${app}: wrong, missing and misspelt keys named, exit code 2`);
 }
 
 export async function run(note: Note) {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-alone-'));
-  try {
-    const each = async (service) => {
-      await aloneAndStopped(service, directory, note);
-      await badKeys(service, directory, note);
-    };
-    await Promise.all((await services(directory)).map(each));
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  const directory = temporaryDirectory('milena-alone');
+  const each = async (service: Service) => {
+    await aloneAndStopped(service, directory, note);
+    await badKeys(service, directory, note);
+  };
+  await Promise.all((await services(directory)).map(each));
 }

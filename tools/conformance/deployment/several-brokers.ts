@@ -8,8 +8,14 @@ import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { freePortStep } from '../harness/free-port-step.ts';
 import { metricsLinter } from '../harness/prerequisites.ts';
 import { capture, expect, run as execute, until } from '../harness/process.ts';
-import { readProperties, writeProperties } from '../harness/properties.ts';
+import { readProperties, writeProperties, type Properties } from '../harness/properties.ts';
 import { fetchFrom } from '../harness/secured/client-security.ts';
+
+interface LogLine {
+  msg: string;
+  node_id?: number;
+  pid?: number;
+}
 
 export const title =
   'one command runs three brokers, restarts and outlives none of them, and runs fewer only after a decommission';
@@ -43,11 +49,14 @@ function isRunning(pid: number) {
 class Machine {
   /** What the latest command has written to stderr. */
   output = '';
+  readonly cluster: Cluster;
+  readonly config: string;
+  readonly brokersDir: string;
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
     this.config = brokerConfigOf(cluster, 3);
-    this.brokersDir = join(readProperties(this.config)['log.dirs'], 'brokers');
+    this.brokersDir = join(readProperties(this.config)['log.dirs']!, 'brokers');
   }
 
   start(count: number) {
@@ -56,7 +65,7 @@ class Machine {
     child.stderr.on('data', (chunk) => (this.output += chunk));
   }
 
-  async stop(signalledIds = []) {
+  async stop(signalledIds: readonly number[] = []) {
     const startedMs = performance.now();
     for (const id of signalledIds) process.kill(this.pidOf(id), 'SIGINT');
     this.cluster.signal('broker', 3, 'SIGTERM');
@@ -77,10 +86,10 @@ class Machine {
     this.output
       .split('\n')
       .slice(0, -1)
-      .map((line) => JSON.parse(line));
+      .map((line): LogLine => JSON.parse(line));
 
-  pidOf = (id) =>
-    this.logLines().findLast((line) => line.msg === 'started a broker process' && line.node_id === id).pid;
+  pidOf = (id: number) =>
+    this.logLines().findLast((line) => line.msg === 'started a broker process' && line.node_id === id)!.pid!;
 
   async get(path: string) {
     const response = await fetchFrom(this.cluster.monitor('broker', 3), path).catch(() => undefined);
@@ -98,20 +107,20 @@ class Machine {
 
   isInSync = () => this.shows('/readyz?isr=true', /^ready/);
 
-  admin(...args) {
-    const gateway = this.cluster.listener('gateway', this.cluster.ids('gateway')[0], 'GRPC');
+  admin(...args: string[]) {
+    const gateway = this.cluster.listener('gateway', this.cluster.ids('gateway')[0]!, 'GRPC');
     return execute(process.execPath, [milena, ...args, '--admin-server', gateway], { timeoutMs: 2 * withinMs });
   }
 }
 
 async function replicasOf(cluster: Cluster) {
-  const { partitions } = (await metadataOf(cluster.bootstrap, topic)).topics[0];
+  const { partitions } = (await metadataOf(cluster.bootstrap, topic)).topics[0]!;
   return partitions.map(({ replicas }) => replicas.map(({ id }) => id));
 }
 
-async function raise(machine, note: Note) {
+async function raise(machine: Machine, note: Note) {
   const { cluster, config } = machine;
-  const settings = { 'broker.port.step': await freePortStep(cluster, 3), 'broker.restart.backoff.ms': 200 };
+  const settings: Properties = { 'broker.port.step': await freePortStep(cluster, 3), 'broker.restart.backoff.ms': 200 };
   writeProperties(config, { ...readProperties(config), ...settings });
   await machine.stop();
   machine.start(3);
@@ -125,7 +134,7 @@ async function raise(machine, note: Note) {
       replicas.every((ids) => ids.filter((id) => brokerIds.includes(id)).length === 1),
     `each broker of the machine should have replicas, and each partition one there: ${JSON.stringify(replicas)}`,
   );
-  const check = JSON.parse(await machine.shows('/restart-check', /"safe":true/));
+  const check: { nodeIds: number[] } = JSON.parse(await machine.shows('/restart-check', /"safe":true/));
   expect(`${check.nodeIds}` === `${brokerIds}`, `the restart check covers ${check.nodeIds}`);
   const text = await machine.shows('/metrics', /(^milena_supervised_broker_up\S+ 1\n){3}/m);
   await execute(metricsLinter(), [], { input: text });
@@ -139,7 +148,7 @@ async function raise(machine, note: Note) {
   );
 }
 
-async function failChildren(machine) {
+async function failChildren(machine: Machine) {
   process.kill(machine.pidOf(1003), 'SIGKILL');
   await machine.shows('/metrics', /^milena_supervised_broker_restarts_total\{node_id="1003"\} 1$/m);
   await machine.isInSync();
@@ -150,7 +159,7 @@ async function failChildren(machine) {
 }
 
 /** Broker 2003 is still stopped, so it cannot notice anything by itself. */
-async function killSupervisor(machine, note: Note) {
+async function killSupervisor(machine: Machine, note: Note) {
   const pids = brokerIds.map(machine.pidOf);
   const startedMs = performance.now();
   machine.cluster.signal('broker', 3, 'SIGKILL');
@@ -163,7 +172,7 @@ async function killSupervisor(machine, note: Note) {
 }
 
 /** A registered broker without its directory stays down while the others serve. */
-async function loseDirectory(machine) {
+async function loseDirectory(machine: Machine) {
   const directory = join(machine.brokersDir, '2003');
   renameSync(directory, `${directory}.away`);
   machine.start(3);
@@ -174,10 +183,10 @@ async function loseDirectory(machine) {
   await machine.isInSync();
 }
 
-async function lower(machine, note: Note) {
+async function lower(machine: Machine, note: Note) {
   await machine.admin('broker', 'decommission', '1003', '2003', '--wait');
   for (const id of [1003, 2003]) {
-    const isRejected = (line: string) => line.node_id === id && JSON.stringify(line).includes('was decommissioned');
+    const isRejected = (line: LogLine) => line.node_id === id && JSON.stringify(line).includes('was decommissioned');
     await until(`broker ${id} to notice its decommission`, withinMs, () => machine.logLines().some(isRejected));
   }
   await machine.shows('/readyz', /^ready/);

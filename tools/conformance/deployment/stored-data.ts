@@ -38,13 +38,15 @@ const READ_MS = WRITTEN_MS + 3_600_000;
 async function checkArchive(archive: string) {
   const data = newDirectory();
   await runCommand('tar', ['-C', data, '--no-same-owner', '-xzf', join(VERSIONS, archive)]);
-  const { areas, recordTypes } = JSON.parse(readFileSync(join(data, 'stored.json'), 'utf8'));
+  const { areas, recordTypes }: { areas: Record<string, unknown>; recordTypes: Record<string, number> } = JSON.parse(
+    readFileSync(join(data, 'stored.json'), 'utf8'),
+  );
   deepStrictEqual(await metadataRecordTypes(data), recordTypes);
   // This comes first, because a cluster on the directory replaces the backup.
   await checkRestore(join(data, 'remote'), READ_MS);
   const stored = await startStoredCluster({ data, startMs: READ_MS });
   try {
-    for (const [name, written] of Object.entries(areas)) await AREAS[name].check(stored, written);
+    for (const [name, written] of Object.entries(areas)) await AREAS[name]!.check(stored, written);
   } finally {
     await stored.stop();
   }

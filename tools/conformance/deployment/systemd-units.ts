@@ -2,15 +2,16 @@
 // error of a denied system call. deployment/production-hosts runs the units under systemd.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { ProcessRole } from '@milena/model';
 import type { Note } from '../harness/case-context.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
 import { milenaJson, root, startCluster, type Cluster } from '../harness/cluster.ts';
 import { freePortStep } from '../harness/free-port-step.ts';
 import { capture, expect, run as runCommand, until } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title = 'the systemd units pass systemd-analyze, and allow the system calls that the services make';
 export const needs = ['systemd', 'strace', 'kcat'];
@@ -19,7 +20,7 @@ export const timeoutMs = 300_000;
 export const covers = ['docker/systemd/', 'libs/adapter/platform-node/', 'libs/process/broker-process/src/supervisor/'];
 
 /** The roles of `milena dev`, by service, in the order in which they stop. */
-const ROLES = {
+const ROLES: Record<string, ProcessRole> = {
   'admin-gateway': 'gateway',
   'zookeeper-shim': 'zookeeper',
   'schema-registry': 'registry',
@@ -36,7 +37,7 @@ const unitOf = (service: string) => source(`milena-${service}.service`);
 /** The values of all assignments to `key` in a service's unit. */
 function settings(service: string, key: string) {
   const assignments = readFileSync(unitOf(service), 'utf8').matchAll(new RegExp(`^${key}=(.*)$`, 'gm'));
-  return [...assignments].map(([, value]) => value);
+  return [...assignments].map(([, value]) => value!);
 }
 
 async function checkUnit(service: string, directory: string, note: Note) {
@@ -65,7 +66,7 @@ async function checkIdentities(directory: string) {
   const groups = readFileSync(join(directory, 'etc', 'group'), 'utf8');
   for (const service of SERVICES) {
     const [name] = [...settings(service, 'User'), ...settings(service, 'SupplementaryGroups')];
-    const configDirectory = dirname(capture(/--config (\S+)/, settings(service, 'ExecStart')[0]));
+    const configDirectory = dirname(capture(/--config (\S+)/, settings(service, 'ExecStart')[0]!));
     const { gid, mode } = statSync(join(directory, configDirectory));
     expect(
       groups.includes(`\n${name}:x:${gid}:`) && (mode & 0o077) === 0o050,
@@ -83,8 +84,8 @@ async function allowedCalls(service: string) {
       return [name, members.filter((line) => !line.startsWith('#'))];
     }),
   );
-  const expand = (name: string) => sets.get(name)?.flatMap(expand) ?? [name];
-  const allowed = new Set();
+  const expand = (name: string): string[] => sets.get(name)?.flatMap(expand) ?? [name];
+  const allowed = new Set<string>();
   for (const line of settings(service, 'SystemCallFilter')) {
     for (const call of line.replace('~', '').split(' ').flatMap(expand)) {
       if (line.startsWith('~')) allowed.delete(call);
@@ -98,8 +99,8 @@ async function allowedCalls(service: string) {
 async function traceServices(cluster: Cluster, directory: string) {
   const traced = [];
   for (const service of SERVICES.toReversed()) {
-    const role = ROLES[service];
-    const [id] = cluster.ids(role);
+    const role = ROLES[service]!;
+    const id = cluster.ids(role)[0]!;
     cluster.signal(role, id, 'SIGTERM');
     await cluster.exited(role, id, 30_000);
     const { argv, cwd } = cluster.process(role, id);
@@ -120,7 +121,7 @@ async function traceServices(cluster: Cluster, directory: string) {
   const register = () => registryCalls(cluster)('POST', '/subjects/traced-value/versions', { schema: '"string"' });
   await until('a registration', 60_000, async () => (await register()).status === 200);
   for (const role of Object.values(ROLES))
-    await (await fetch(`http://${cluster.monitor(role, cluster.ids(role)[0])}/metrics`)).arrayBuffer();
+    await (await fetch(`http://${cluster.monitor(role, cluster.ids(role)[0]!)}/metrics`)).arrayBuffer();
   for (const { child, closed } of traced) {
     child.kill('SIGTERM');
     await closed;
@@ -129,7 +130,7 @@ async function traceServices(cluster: Cluster, directory: string) {
 
 async function checkTrace(service: string, directory: string, note: Note) {
   const trace = readFileSync(join(directory, `${service}.trace`), 'utf8');
-  const distinct = (pattern: RegExp) => [...new Set(Array.from(trace.matchAll(pattern), ([, name]) => name))];
+  const distinct = (pattern: RegExp) => [...new Set(Array.from(trace.matchAll(pattern), ([, name]) => name!))];
   const calls = distinct(/^\d+ +(\w+)\(/gm);
   expect(calls.includes('listen') && calls.includes('exit_group'), `the trace of ${service} is incomplete: ${calls}`);
   const families = distinct(/ socket\((\w+)/g);
@@ -144,7 +145,7 @@ async function checkTrace(service: string, directory: string, note: Note) {
 }
 
 export async function run(note: Note) {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-systemd-'));
+  const directory = temporaryDirectory('milena-systemd');
   for (const service of SERVICES) await checkUnit(service, directory, note);
   if (process.getuid?.() === 0) await checkIdentities(directory);
   else note('users and directories are not checked without root');

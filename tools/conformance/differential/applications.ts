@@ -1,16 +1,28 @@
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startApacheKafka } from '../harness/apache-kafka.ts';
-import type { StartCluster, Note } from '../harness/case-context.ts';
+import type { Note } from '../harness/case-context.ts';
 import { startClient } from '../harness/client-matrix/conversation.ts';
 import { root } from '../harness/cluster.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
-import { goThroughSituations, RACES } from '../harness/differential/applications/situations.ts';
-import { checkAgainstKnown } from '../harness/differential/known-differences.ts';
+import {
+  goThroughSituations,
+  RACES,
+  type RestartableBroker,
+  type ApplicationActions,
+} from '../harness/differential/applications/situations.ts';
+import { checkAgainstKnown, type NamedDifference } from '../harness/differential/known-differences.ts';
 import { kafkaClassPath, kafkaGoApplication, python } from '../harness/prerequisites.ts';
 import { expect, run as runCommand, withDetails } from '../harness/process.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
+
+type Program = ReturnType<typeof applications>[number];
+
+interface TestedBroker extends RestartableBroker {
+  address: string;
+  /** Stops the broker, and deletes its data. */
+  remove(): Promise<unknown>;
+}
 
 export const title =
   'applications on kafkajs, librdkafka, kafka-go and Java see the same on Apache Kafka, Milena and milena-kafka: on a cold cluster, around topic changes and during a restart';
@@ -47,7 +59,7 @@ const COMPARED_ERROR_CHARS = 150;
 
 async function apacheKafka() {
   const { address, nodes, stop } = await startApacheKafka({ set });
-  const [node] = nodes;
+  const node = nodes[0]!;
   return { address, stop: () => node.kill('SIGTERM'), start: () => node.start().then(node.isReady), remove: stop };
 }
 
@@ -61,11 +73,20 @@ async function milenaServer() {
   };
 }
 
+/** The part of the package milena-kafka that this case uses. */
+interface PackagedKafka {
+  brokers: string[];
+  faults: Record<'killBroker' | 'restartBroker', (id: number) => Promise<unknown>>;
+  stop(): Promise<void>;
+}
+
 async function milenaPackage(directory: string) {
-  const { startKafka } = createRequire(import.meta.url)(directory);
+  const { startKafka }: { startKafka: (options: object) => Promise<PackagedKafka> } = createRequire(import.meta.url)(
+    directory,
+  );
   const kafka = await startKafka({ developmentDefaults: false, config: set });
   return {
-    address: kafka.brokers[0],
+    address: kafka.brokers[0]!,
     stop: () => kafka.faults.killBroker(1),
     start: () => kafka.faults.restartBroker(1),
     remove: () => kafka.stop(),
@@ -73,9 +94,9 @@ async function milenaPackage(directory: string) {
 }
 
 /** Runs an application on a cluster of its own, because a cluster is cold only once. */
-async function outcomesOn(startCluster: StartCluster, program) {
+async function outcomesOn(startCluster: () => Promise<TestedBroker>, program: Program) {
   const cluster = await startCluster();
-  const application = startClient(program, cluster.address);
+  const application = startClient<ApplicationActions>(program, cluster.address);
   try {
     return await goThroughSituations(application, cluster);
   } catch (error) {
@@ -86,9 +107,9 @@ async function outcomesOn(startCluster: StartCluster, program) {
   }
 }
 
-const raceOf = (step, client: string) => RACES[step]?.[client] ?? RACES[step]?.all;
+const raceOf = (step: string, client: string) => RACES[step]?.[client] ?? RACES[step]?.all;
 
-function isAlike({ reference, milena }, race) {
+function isAlike({ reference, milena }: NamedDifference, race: RegExp | undefined) {
   if (race !== undefined) return milena.startsWith('ok') || race.test(milena);
   return reference.startsWith('ok')
     ? milena === reference
@@ -96,28 +117,25 @@ function isAlike({ reference, milena }, race) {
 }
 
 export async function run(note: Note) {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-package-'));
+  const directory = temporaryDirectory('milena-package');
   const found = [];
-  try {
-    await runCommand(process.execPath, [join(root, 'tools', 'package', 'package.ts'), directory]);
-    const inPackage = () => milenaPackage(directory);
-    for (const program of applications()) {
-      const runs = [apacheKafka, milenaServer, inPackage].map((start) => outcomesOn(start, program));
-      await Promise.allSettled(runs);
-      const [kafka, server, packaged] = await Promise.all(runs);
-      for (const [step, reference] of kafka) {
-        const race = raceOf(step, program.name);
-        for (const [kind, outcomes] of Object.entries({ server, package: packaged })) {
-          const pair = { name: `${program.name}: ${kind}: ${step}`, reference, milena: outcomes.get(step) };
-          if (!isAlike(pair, race)) found.push(pair);
-          else if (race !== undefined && pair.milena !== reference)
-            note(`race: ${pair.name}: Kafka ${reference}, Milena ${pair.milena}`);
-        }
+  await runCommand(process.execPath, [join(root, 'tools', 'package', 'package.ts'), directory]);
+  const inPackage = () => milenaPackage(directory);
+  for (const program of applications()) {
+    const runs = [apacheKafka, milenaServer, inPackage].map((start) => outcomesOn(start, program));
+    await Promise.allSettled(runs);
+    const [kafka, server, packaged] = await Promise.all(runs);
+    for (const [step, reference] of kafka!) {
+      const race = raceOf(step, program.name);
+      for (const [kind, outcomes] of Object.entries({ server, package: packaged })) {
+        const pair = { name: `${program.name}: ${kind}: ${step}`, reference, milena: outcomes!.get(step)! };
+        if (!isAlike(pair, race)) found.push(pair);
+        else if (race !== undefined && pair.milena !== reference)
+          note(`race: ${pair.name}: Kafka ${reference}, Milena ${pair.milena}`);
       }
     }
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
   }
+
   const areas = applications().map(({ name }) => name);
   const complaints = checkAgainstKnown(found, { areas, file: here('known-differences.txt'), reference: 'Kafka' });
   expect(complaints.length === 0, complaints.join('\n'));

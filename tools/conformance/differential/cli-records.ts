@@ -1,5 +1,3 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startApacheKafka } from '../harness/apache-kafka.ts';
 import { startApacheZookeeper } from '../harness/apache-zookeeper.ts';
@@ -7,6 +5,7 @@ import type { Note } from '../harness/case-context.ts';
 import { checkReauthentication, checkRecords, cliWith, SASL_SESSION_MS } from '../harness/clients/cli-records.ts';
 import { kafka2ClassPath } from '../harness/prerequisites.ts';
 import { reservePort, writeProperties } from '../harness/properties.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title = "Milena's Kafka client passes the checks of clients/cli-records on Apache Kafka 2.8 and 4.4";
 export const needs = ['kcat', 'kafkaTools', 'kafka2', 'zookeeperTools'];
@@ -26,7 +25,7 @@ const set = {
   'listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config': `${modules}.scram.ScramLoginModule required;`,
 };
 
-async function checkKafka(directory: string, options) {
+async function checkKafka(directory: string, options: { classPath?: string; zookeeper?: string }) {
   const saslPort = await reservePort();
   const kafka = await startApacheKafka({ ...options, set, saslPort });
   try {
@@ -47,7 +46,7 @@ async function checkKafka(directory: string, options) {
 }
 
 export async function run(note: Note) {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-cli-records-'));
+  const directory = temporaryDirectory('milena-cli-records');
   const zookeeper = await startApacheZookeeper();
   try {
     await checkKafka(directory, { classPath: kafka2ClassPath(), zookeeper: zookeeper.address });
@@ -55,6 +54,5 @@ export async function run(note: Note) {
     await checkKafka(directory, {});
   } finally {
     await zookeeper.stop();
-    rmSync(directory, { recursive: true });
   }
 }

@@ -4,6 +4,7 @@ import { startApacheKafka } from '../harness/apache-kafka.ts';
 import type { Note } from '../harness/case-context.ts';
 import { brokerConfigOf } from '../harness/clients/brokers.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
+import type { KmsgResponse } from '../harness/differential/kafka-protocol/kmsg-responses.ts';
 import { newProducer } from '../harness/differential/kafka-protocol/producer-ids.ts';
 import { recordBatch } from '../harness/differential/kafka-protocol/record-batch.ts';
 import { RecordingKafkaClient } from '../harness/differential/kafka-protocol/recording-kafka-client.ts';
@@ -33,16 +34,20 @@ const deletion = (Topic: string, Offset: number, TimeoutMillis: number) => ({
   Topics: [{ Topic, Partitions: [{ Partition: 0, Offset }] }],
 });
 
-function expectAlike(reference, responses, note: Note) {
+function expectAlike(reference: object, responses: object, note: Note) {
   const expected = JSON.stringify(reference);
   expect(JSON.stringify(responses) === expected, `Kafka: ${expected}\nMilena: ${JSON.stringify(responses)}`);
   note(expected);
 }
 
 /** Returns the error code, or the low watermark, of each request by its name. `signal` signals the third broker. */
-async function responsesOf(bootstrap: string, signal) {
-  const leader = new RecordingKafkaClient(bootstrap.split(',')[0], '');
-  const send = async (api: string, version: number, body) =>
+async function responsesOf(bootstrap: string, signal: (signal: NodeJS.Signals) => void) {
+  const leader = new RecordingKafkaClient(bootstrap.split(',')[0]!, '');
+  const send = async <Api extends 'CreateTopics' | 'DeleteRecords' | 'Produce'>(
+    api: Api,
+    version: number,
+    body: object,
+  ): Promise<KmsgResponse<Api>['Topics'][0]> =>
     (await leader.request(api, version, body, { timeoutMs: boundMs })).Topics?.[0];
   const deleteBefore = async (Offset: number, TimeoutMillis: number) => {
     const [{ ErrorCode, LowWatermark }] = (await send('DeleteRecords', 2, deletion(topic, Offset, TimeoutMillis)))
@@ -74,20 +79,35 @@ async function responsesOf(bootstrap: string, signal) {
 
 async function compareWithPausedFollower(note: Note) {
   const kafka = await startApacheKafka({ nodes: 3 });
-  const signalKafka = (signal) => process.kill(kafka.nodes[2].pid, signal);
+  const signalKafka = (signal: NodeJS.Signals) => process.kill(kafka.nodes[2]!.pid, signal);
   const reference = await responsesOf(kafka.address, signalKafka).finally(kafka.stop);
   expect(reference.paused === `error ${REQUEST_TIMED_OUT}`, `Kafka did not wait: ${reference.paused}`);
   // A fenced follower does not delay DeleteRecords, so the paused broker must stay unfenced for as long as in Kafka.
   const milena = await startCombinedNodes({ set: { 'broker.fast.fencing.timeout.ms': '0' } });
-  const signalMilena = (signal) => milena.signal('broker', 3, signal);
+  const signalMilena = (signal: NodeJS.Signals) => milena.signal('broker', 3, signal);
   const responses = await responsesOf(milena.bootstrap, signalMilena).finally(() => milena.stop());
   expectAlike(reference, responses, note);
 }
 
+/** The fields that this case reads in a response, or in its only partition. */
+interface Outcome {
+  ErrorCode: number;
+  ProducerID?: number;
+  ProducerEpoch?: number;
+  Offset?: number;
+  BaseOffset?: number;
+}
+
 /** Repeats a request about one partition, or about none, until it succeeds. Returns that part of the response. */
-function untilSuccess(broker: RecordingKafkaClient, api: string, version: number, body) {
+function untilSuccess(
+  broker: RecordingKafkaClient,
+  api: 'DeleteRecords' | 'InitProducerID' | 'ListOffsets' | 'Produce',
+  version: number,
+  body: object,
+) {
   return until(`${api} to succeed`, boundMs, async () => {
-    const response = await broker.request(api, version, body);
+    const response: Outcome & { Topics?: [{ Partitions: [Outcome, ...Outcome[]] }, ...unknown[]] } =
+      await broker.request(api, version, body);
     const result = response.Topics?.[0].Partitions[0] ?? response;
     return result.ErrorCode === 0 && result;
   });
@@ -104,7 +124,12 @@ async function produceAndDeleteIntoBatch(broker: RecordingKafkaClient, name: str
     4,
     init,
   );
-  const batch = recordBatch(['a', 'b', 'c'], { attributes: TRANSACTIONAL, producerId, producerEpoch, baseSequence: 0 });
+  const batch = recordBatch(['a', 'b', 'c'], {
+    attributes: TRANSACTIONAL,
+    producerId: producerId!,
+    producerEpoch: producerEpoch!,
+    baseSequence: 0,
+  });
   const produce = { ...recordsTo(name, batch), TransactionID: TransactionalID };
   await untilSuccess(broker, 'Produce', 12, produce);
   await untilSuccess(broker, 'DeleteRecords', 2, deletion(name, 1, boundMs));
@@ -112,14 +137,14 @@ async function produceAndDeleteIntoBatch(broker: RecordingKafkaClient, name: str
 }
 
 /** Returns what a single broker knows of a partly deleted batch after `crash`, which also restarts it. */
-async function stateAfterCrash(address: string, crash) {
+async function stateAfterCrash(address: string, crash: () => Promise<void>) {
   const broker = new RecordingKafkaClient(address, '');
   try {
     const { topic: name } = await newTopic(broker, topic);
     const produce = await produceAndDeleteIntoBatch(broker, name);
     await crash();
     const offset = async (timestamp: number, IsolationLevel: number) =>
-      (await untilSuccess(broker, 'ListOffsets', 8, offsetOf(name, timestamp, [0], { IsolationLevel }))).Offset;
+      (await untilSuccess(broker, 'ListOffsets', 8, offsetOf(name, timestamp, [0], { IsolationLevel }))).Offset!;
     const logStartOffset = await offset(-2, 0);
     return {
       logStartOffset,
@@ -142,7 +167,7 @@ function untilCheckpointed(logDirectory: string) {
 
 async function compareAfterCrash(note: Note) {
   const kafka = await startApacheKafka({ set: { 'log.flush.start.offset.checkpoint.interval.ms': '100' } });
-  const [node] = kafka.nodes;
+  const node = kafka.nodes[0]!;
   const reference = await stateAfterCrash(kafka.address, async () => {
     await untilCheckpointed(node.data);
     await node.kill();
@@ -156,7 +181,7 @@ async function compareAfterCrash(note: Note) {
   };
   const milena = await startCombinedNodes({ count: 1, set });
   const state = await stateAfterCrash(milena.bootstrap, async () => {
-    await untilCheckpointed(readProperties(brokerConfigOf(milena, 1))['log.dirs']);
+    await untilCheckpointed(readProperties(brokerConfigOf(milena, 1))['log.dirs']!);
     await milena.kill9('broker', 1);
     milena.restart('broker', 1);
     await milena.isReady('broker', 1, boundMs);

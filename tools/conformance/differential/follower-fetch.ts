@@ -1,6 +1,7 @@
 import { startApacheKafka } from '../harness/apache-kafka.ts';
 import type { Note } from '../harness/case-context.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
+import type { KmsgUuid, KmsgResponse } from '../harness/differential/kafka-protocol/kmsg-responses.ts';
 import { recordBatch } from '../harness/differential/kafka-protocol/record-batch.ts';
 import { RecordingKafkaClient } from '../harness/differential/kafka-protocol/recording-kafka-client.ts';
 import { fetching, offsetOf, recordsTo } from '../harness/differential/kafka-protocol/topics.ts';
@@ -20,7 +21,7 @@ const debugging = (version: number) => ({
   ReplicaID: debuggingId,
   ...(version >= 15 && { ReplicaState: { ID: debuggingId, Epoch: -1 } }),
 });
-const set = (properties) => ({
+const set = (properties: Record<string, string>) => ({
   'broker.rack': `rack-${properties['node.id']}`,
   'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector',
   // The paused broker must stay in the ISR.
@@ -30,7 +31,7 @@ const set = (properties) => ({
 });
 
 /** The Fetch requests by name, for a log from offset 1 to 4 whose high watermark is 2. */
-function fetches(TopicID) {
+function fetches(TopicID: KmsgUuid) {
   const offsets = [0, 1, 2, 3, 4, 5];
   const senders = [
     ...[4, 10].map((version) => ({ version, Rack: '' })),
@@ -49,7 +50,7 @@ function fetches(TopicID) {
 }
 
 /** What a consumer uses of a response. */
-function summaryOf({ Topics, failure, ErrorCode: requestError }) {
+function summaryOf({ Topics, failure, ErrorCode: requestError }: KmsgResponse<'Fetch'>) {
   const Partitions = Topics?.[0]?.Partitions;
   if (Partitions === undefined) return `no partition: ${failure ?? requestError}`;
   const { ErrorCode, HighWatermark, LastStableOffset, LogStartOffset, PreferredReadReplica, RecordBatches } =
@@ -66,7 +67,7 @@ const referenceNameOf = (name: string) =>
   name.includes('ReplicaID') ? name : name.replace(/^follower, v1[1-9], rack ''/, "follower, v10, rack ''");
 
 /** Brings brokers 1 (the leader) and 2 into the state that `fetches` describes, and returns the topic id. */
-async function prepare([leader, follower], pauseThird) {
+async function prepare(leader: RecordingKafkaClient, follower: RecordingKafkaClient, pauseThird: () => void) {
   const assigned = {
     NumPartitions: -1,
     ReplicationFactor: -1,
@@ -77,7 +78,7 @@ async function prepare([leader, follower], pauseThird) {
     const { Topics } = await leader.request('CreateTopics', 7, body, { timeoutMs: boundMs });
     return Topics?.[0].ErrorCode === 0 && Topics[0];
   });
-  const expectOffset = (broker, timestamp: number, offset: number, more = {}) =>
+  const expectOffset = (broker: RecordingKafkaClient, timestamp: number, offset: number, more = {}) =>
     until(`ListOffsets ${timestamp} to return ${offset} at ${broker.address}`, boundMs, async () => {
       const { Topics } = await broker.request('ListOffsets', 8, offsetOf(topic, timestamp, [0], more));
       return Topics?.[0].Partitions[0].Offset === offset;
@@ -102,18 +103,18 @@ async function prepare([leader, follower], pauseThird) {
 }
 
 /** Returns the summaries of the responses of the leader and of a follower, by request name. */
-async function responsesOf(bootstrap: string, pauseThird) {
+async function responsesOf(bootstrap: string, pauseThird: () => void) {
   const brokers = bootstrap
     .split(',')
     .slice(0, 2)
     .map((address) => new RecordingKafkaClient(address, ''));
   try {
-    const responses = new Map();
-    for (const { name, version, body } of fetches(await prepare(brokers, pauseThird)))
+    const responses = new Map<string, string>();
+    for (const { name, version, body } of fetches(await prepare(brokers[0]!, brokers[1]!, pauseThird)))
       for (const [index, role] of ['leader', 'follower'].entries())
         responses.set(
           `${role}, ${name}`,
-          summaryOf(await brokers[index].request('Fetch', version, body, { timeoutMs: boundMs })),
+          summaryOf(await brokers[index]!.request('Fetch', version, body, { timeoutMs: boundMs })),
         );
     return responses;
   } finally {
@@ -123,7 +124,7 @@ async function responsesOf(bootstrap: string, pauseThird) {
 
 export async function run(note: Note) {
   const kafka = await startApacheKafka({ nodes: 3, set });
-  const reference = await responsesOf(kafka.address, () => process.kill(kafka.nodes[2].pid, 'SIGSTOP')).finally(
+  const reference = await responsesOf(kafka.address, () => process.kill(kafka.nodes[2]!.pid, 'SIGSTOP')).finally(
     kafka.stop,
   );
   const milena = await startCombinedNodes({ set });

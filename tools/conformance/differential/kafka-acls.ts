@@ -16,7 +16,7 @@ export const covers = [
   'tools/conformance/harness/differential/kafka-acls/',
 ];
 
-const guardedAt = (address) => (properties) => ({
+const guardedAt = (address: string) => (properties: Record<string, string>) => ({
   ...withListener(properties, { name: 'USERS', protocol: 'SASL_PLAINTEXT', address }),
   'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
   'listener.name.users.scram-sha-256.sasl.jaas.config':
@@ -27,7 +27,7 @@ const guardedAt = (address) => (properties) => ({
 });
 
 export async function run(note: Note) {
-  const guarded = [`127.0.0.1:${await reservePort()}`, `127.0.0.1:${await reservePort()}`];
+  const guarded = [`127.0.0.1:${await reservePort()}`, `127.0.0.1:${await reservePort()}`] as const;
   const kafka = await startApacheKafka({ set: guardedAt(guarded[0]) });
   let milena;
   try {

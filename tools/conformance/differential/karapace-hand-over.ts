@@ -1,8 +1,12 @@
 import { deepStrictEqual, equal, ok } from 'node:assert';
 import type { Note } from '../harness/case-context.ts';
 import { startCluster } from '../harness/cluster.ts';
-import { callRegistry, withoutLayout } from '../harness/differential/karapace/recording-registry-client.ts';
-import { avro, json, protobuf, record } from '../harness/differential/karapace/schemas.ts';
+import {
+  callRegistry,
+  withoutLayout,
+  type RegistryFields,
+} from '../harness/differential/karapace/recording-registry-client.ts';
+import { avro, json, protobuf, record, type SchemaRequest } from '../harness/differential/karapace/schemas.ts';
 import { startKarapace } from '../harness/karapace.ts';
 import { registryUrls } from '../harness/schema-registry.ts';
 
@@ -15,11 +19,13 @@ export const covers = ['libs/core/schemas/src/records/', 'libs/core/schemas/src/
 const TOPIC = 'karapace-schemas';
 
 /** Returns a function that sends a request, and resolves to the body if the request succeeds. */
-const callsTo = (url) => async (method, path, body) => {
-  const response = await callRegistry(url, method, path, body);
-  equal(response.status, 200, `${method} ${path}: ${JSON.stringify(response.body)}`);
-  return response.body;
-};
+const callsTo =
+  (url: string) =>
+  async <Body = RegistryFields>(method: string, path: string, body?: object) => {
+    const response = await callRegistry<Body>(url, method, path, body);
+    equal(response.status, 200, `${method} ${path}: ${JSON.stringify(response.body)}`);
+    return response.body;
+  };
 
 /** The live schemas that one registry writes, by subject, in an order in which references exist. */
 function schemasOf(owner: string) {
@@ -37,8 +43,9 @@ function schemasOf(owner: string) {
 }
 
 /** Writes every kind of record. Returns the ids of the live schemas, and the highest id, which is deleted permanently. */
-async function write(call, owner: string) {
-  const register = async (subject: string, body) => (await call('POST', `/subjects/${subject}/versions`, body)).id;
+async function write(call: ReturnType<typeof callsTo>, owner: string) {
+  const register = async (subject: string, body: SchemaRequest) =>
+    (await call('POST', `/subjects/${subject}/versions`, body)).id!;
   const ids = [];
   for (const { subject, body } of schemasOf(owner)) ids.push(await register(subject, body));
   let highestId = 0;
@@ -52,25 +59,25 @@ async function write(call, owner: string) {
 }
 
 /** Registering a known schema again must return its id, although the other registry formatted it. */
-async function expectSameIds(call, owner: string, ids) {
+async function expectSameIds(call: ReturnType<typeof callsTo>, owner: string, ids: readonly number[]) {
   for (const [index, { subject, body }] of schemasOf(owner).entries())
     equal((await call('POST', `/subjects/${subject}/versions`, body)).id, ids[index], subject);
 }
 
 /** Everything that a registry has, in a form that two registries share. */
-async function contentOf(call) {
-  const live = await call('GET', '/subjects');
-  const content = {};
-  for (const subject of await call('GET', '/subjects?deleted=true')) {
+async function contentOf(call: ReturnType<typeof callsTo>) {
+  const live = await call<string[]>('GET', '/subjects');
+  const content: Record<string, object> = {};
+  for (const subject of await call<string[]>('GET', '/subjects?deleted=true')) {
     const path = `/subjects/${subject}/versions`;
-    const versions = {};
-    for (const version of await call('GET', `${path}?deleted=true`)) {
+    const versions: Record<number, object> = {};
+    for (const version of await call<number[]>('GET', `${path}?deleted=true`)) {
       const { id, schemaType, references } = await call('GET', `${path}/${version}?deleted=true`);
       const { schema } = await call('GET', `/schemas/ids/${id}`);
-      versions[version] = { id, schemaType, references, schema: withoutLayout(schema) };
+      versions[version] = { id, schemaType, references, schema: withoutLayout(schema!) };
     }
     const config = await call('GET', `/config/${subject}?defaultToGlobal=true`);
-    content[subject] = { versions, config, live: live.includes(subject) ? await call('GET', path) : [] };
+    content[subject] = { versions, config, live: live.includes(subject) ? await call<number[]>('GET', path) : [] };
   }
   return content;
 }
@@ -78,7 +85,7 @@ async function contentOf(call) {
 export async function run(note: Note) {
   // With one broker, all services would share a process.
   const cluster = await startCluster({ controllers: 1, brokers: 2, registries: 1 });
-  const [id] = cluster.ids('registry');
+  const id = cluster.ids('registry')[0]!;
   let stopKarapace = async () => {};
   const startWritable = async () => {
     const karapace = await startKarapace({ bootstrap: cluster.bootstrap, topic: TOPIC });
@@ -95,7 +102,7 @@ export async function run(note: Note) {
 
     cluster.restart('registry', id, ['--set', `schema.registry.topic=${TOPIC}`]);
     await cluster.isReady('registry', id, 60_000);
-    const milena = callsTo(registryUrls(cluster)[0]);
+    const milena = callsTo(registryUrls(cluster)[0]!);
     await expectSameIds(milena, 'karapace', byKarapace.ids);
     deepStrictEqual(await contentOf(milena), before);
     const byMilena = await write(milena, 'milena');
@@ -110,7 +117,7 @@ export async function run(note: Note) {
     const second = await startWritable();
     await expectSameIds(second, 'milena', byMilena.ids);
     deepStrictEqual(await contentOf(second), after);
-    ok((await second('POST', '/subjects/last/versions', avro('bytes'))).id > byMilena.highestId);
+    ok((await second('POST', '/subjects/last/versions', avro('bytes'))).id! > byMilena.highestId);
     note(`${Object.keys(before).length} subjects taken over, ${Object.keys(after).length} handed back`);
   } finally {
     await stopKarapace();

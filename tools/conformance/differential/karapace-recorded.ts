@@ -19,7 +19,7 @@ export const covers = [
 export async function run(note: Note) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, registries: 1 });
   try {
-    const { complaints } = await compareWithKarapace(undefined, registryUrls(cluster)[0], note);
+    const { complaints } = await compareWithKarapace(undefined, registryUrls(cluster)[0]!, note);
     expect(complaints.length === 0, complaints.join('\n'));
   } finally {
     await cluster.stop();

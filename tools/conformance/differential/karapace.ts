@@ -21,7 +21,7 @@ export async function run(note: Note) {
     karapace = await startKarapace({ bootstrap: cluster.bootstrap, topic: 'karapace-schemas' });
     await karapace.isWritable();
     note(`Karapace ${karapace.version}`);
-    const { complaints, responses } = await compareWithKarapace(karapace.url, registryUrls(cluster)[0], note);
+    const { complaints, responses } = await compareWithKarapace(karapace.url, registryUrls(cluster)[0]!, note);
     if (process.env.REWRITE === '1') writeFileSync(RECORDING, JSON.stringify(responses));
     expect(complaints.length === 0, complaints.join('\n'));
     deepStrictEqual(responses, JSON.parse(readFileSync(RECORDING, 'utf8')));

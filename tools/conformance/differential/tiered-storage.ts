@@ -51,7 +51,7 @@ function startKafka(directory: string) {
 }
 
 /** Checks that `kafka-dump-log` reads a `.log` object, once it has the file name of a segment. */
-async function checkDumpLog(store, scratch: string) {
+async function checkDumpLog(store: ReturnType<typeof startDirectoryStore>, scratch: string) {
   const { key } = (await store.objects('topics/')).find((object) => object.key.endsWith('.log')) ?? {};
   expect(key !== undefined, 'the store has no .log object');
   const bytes = readFileSync(fileURLToPath(`${store.url()}/${key}`));
@@ -61,6 +61,9 @@ async function checkDumpLog(store, scratch: string) {
   const dump = await dumpLog([file]);
   expect(new RegExp(`baseOffset: ${baseOffset} .* count: 2 .* isvalid: true`).test(dump), dump);
 }
+
+const hasBatches = (response: unknown) =>
+  typeof response === 'object' && response !== null && 'RecordBatches' in response;
 
 /** Only Milena gets these requests: Kafka 4.4 deletes the segments that it had uploaded before, without a new upload. */
 async function checkTieringAgain(address: string) {
@@ -72,6 +75,7 @@ async function checkTieringAgain(address: string) {
     await awaitOffset(broker, topic, 'local', 8);
     await compareFetch(broker, 'again', topic, 4);
     const [before, after] = ['disabled, fetch 4', 'again'].map((name) => broker.responses.get(name));
+    expect(hasBatches(before) && hasBatches(after), 'a fetch was not recorded');
     expect(
       after.RecordBatches === before.RecordBatches,
       `a topic that is tiered again lost offset 4: ${JSON.stringify(after)}`,

@@ -41,7 +41,7 @@ export async function run(note: Note) {
     if (zookeeper.status === 'rejected') throw zookeeper.reason;
     if (milena.status === 'rejected') throw milena.reason;
     const [shim] = milena.value.ids('zookeeper');
-    const addresses = [zookeeper.value.address, milena.value.listener('zookeeper', shim, 'ZOOKEEPER')];
+    const addresses = [zookeeper.value.address, milena.value.listener('zookeeper', shim!, 'ZOOKEEPER')];
     const { requests, found, complaints } = await comparison.compare(addresses);
     expect(complaints.length === 0, complaints.join('\n'));
     note(`${requests} questions in ${comparison.areas.length} areas, ${found.length} known differences`);

@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { startApacheZookeeper } from '../harness/apache-zookeeper.ts';
@@ -9,6 +8,7 @@ import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
 import { makeSecurityDirectory } from '../harness/secured/security-directory.ts';
 import { runSaslExchanges, users } from '../harness/secured/zookeeper-sasl-exchanges.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title = 'SASL authentication on the ZooKeeper port, optional and required, behaves as in Apache ZooKeeper';
 export const needs = ['zookeeperTools'];
@@ -50,7 +50,7 @@ const startMilena = (isRequired: boolean, more = {}) =>
     },
   });
 
-async function checkZkCli(directory: string, address: string, javaOptions = []) {
+async function checkZkCli(directory: string, address: string, javaOptions: readonly string[] = []) {
   async function outputOf(password: string, ...command: string[]) {
     const options = jaas(directory, 'Client', `${module} username="ann" password="${password}";`);
     const args = [...options, ...javaOptions, ...zookeeperMain(), '-server', address, ...command];
@@ -112,13 +112,9 @@ async function checkOverTls(directory: string) {
 }
 
 export async function run(note: Note) {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-jaas-'));
-  try {
-    note(`offered: ${await compare(directory, false)}`);
-    note(`required: ${await compare(directory, true)}`);
-    await checkOverTls(directory);
-    note('zkCli over SASL_SSL');
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  const directory = temporaryDirectory('milena-jaas');
+  note(`offered: ${await compare(directory, false)}`);
+  note(`required: ${await compare(directory, true)}`);
+  await checkOverTls(directory);
+  note('zkCli over SASL_SSL');
 }

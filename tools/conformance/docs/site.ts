@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Page } from 'playwright-core';
+import type { Page, Browser, BrowserContextOptions } from 'playwright-core';
 import { serveSite } from '../../docs-site/serve-site.ts';
 import { withBrowser } from '../harness/browser.ts';
 import type { Note } from '../harness/case-context.ts';
@@ -58,7 +58,7 @@ const SAMPLES = [
 ];
 
 /** The build checks the links of the Markdown files. This checks what VitePress has made of them. */
-function brokenLinksIn(pages) {
+function brokenLinksIn(pages: ReadonlyMap<string, string>) {
   const anchors = new Map([...pages].map(([path, html]) => [BASE + path, new Set(attributes(html, 'id'))]));
   return [...pages].flatMap(([path, html]) =>
     attributes(html, '(?<=<a [^>]*)href')
@@ -71,11 +71,11 @@ function brokenLinksIn(pages) {
   );
 }
 
-const attributes = (html, name: string) =>
-  [...html.matchAll(new RegExp(`\\b${name}="([^"]*)"`, 'g'))].map(([, value]) => value);
+const attributes = (html: string, name: string) =>
+  [...html.matchAll(new RegExp(`\\b${name}="([^"]*)"`, 'g'))].map(([, value]) => value!);
 
 /** Opens a tab that adds errors and requests to other hosts to `problems`. */
-async function openTab(browser, url: string, problems: string[], options) {
+async function openTab(browser: Browser, url: string, problems: string[], options: BrowserContextOptions) {
   const page: Page = await browser.newPage(options);
   page.setDefaultTimeout(60_000);
   page.on('pageerror', (error) => problems.push(`${page.url()}: uncaught ${error.stack}`));
@@ -93,13 +93,17 @@ async function openTab(browser, url: string, problems: string[], options) {
   return { page, visit };
 }
 
+type Tab = Awaited<ReturnType<typeof openTab>>;
+
 /** Returns the links of the first three results. */
-async function search(page, query: string) {
+async function search(page: Page, query: string) {
   await page.locator('#localsearch-input').fill('');
   await page.locator('.result').first().waitFor({ state: 'detached' });
   await page.locator('#localsearch-input').fill(query);
   await page.locator('.result, .no-results').first().waitFor();
-  const links = await page.evaluate("[...document.querySelectorAll('.result')].map((a) => a.getAttribute('href'))");
+  const links = await page.evaluate<string[]>(
+    "[...document.querySelectorAll('.result')].map((a) => a.getAttribute('href'))",
+  );
   return links.slice(0, 3).map((href) => href.slice(BASE.length));
 }
 
@@ -114,19 +118,23 @@ const WRONG_COLOURS = `[...document.querySelectorAll('.diagram :is(text, rect)')
   return alpha > 128 && green > 128 !== mustBeLight;
 }).map((part) => part.outerHTML)`;
 
-async function saveScreenshot(page, name: string) {
+async function saveScreenshot(page: Page, name: string) {
   const directory = process.env.DOCS_SCREENSHOTS;
   if (directory !== undefined) await page.screenshot({ path: join(directory, `${name.replace(/\W+/g, '-')}.png`) });
 }
 
-async function checkThemes(open, withDiagrams: string[], problems: string[]) {
+async function checkThemes(
+  open: (options: BrowserContextOptions) => Promise<Tab>,
+  withDiagrams: string[],
+  problems: string[],
+) {
   for (const [screen, viewport] of Object.entries(SCREENS))
-    for (const colorScheme of ['light', 'dark']) {
+    for (const colorScheme of ['light', 'dark'] as const) {
       const { page, visit } = await open({ viewport, colorScheme });
       for (const path of new Set([...SAMPLES, ...withDiagrams])) {
         await visit(path);
         if (withDiagrams.includes(path)) await page.locator('.diagram svg').first().scrollIntoViewIfNeeded();
-        for (const part of await page.evaluate(WRONG_COLOURS))
+        for (const part of await page.evaluate<string[]>(WRONG_COLOURS))
           problems.push(`${path}: unreadable in the ${colorScheme} theme: ${part}`);
         await saveScreenshot(page, `${screen}-${colorScheme}-${path}`);
       }
@@ -134,7 +142,7 @@ async function checkThemes(open, withDiagrams: string[], problems: string[]) {
     }
 }
 
-async function checkSearch({ page, visit }, note: Note, problems: string[]) {
+async function checkSearch({ page, visit }: Tab, note: Note, problems: string[]) {
   await visit('index.html');
   await page.getByRole('button', { name: 'Search' }).click();
   for (const [query, wanted] of Object.entries(SEARCHES)) {
@@ -166,7 +174,7 @@ export async function run(note: Note) {
 
   const { server, url } = await serveSite(SITE, { base: BASE, port: 0 });
   await withBrowser(async (browser) => {
-    const open = (options) => openTab(browser, url, problems, options);
+    const open = (options: BrowserContextOptions) => openTab(browser, url, problems, options);
     await checkSearch(await open({ viewport: SCREENS.desktop }), note, problems);
     await checkThemes(open, withDiagrams, problems);
     const phone = await open({ viewport: SCREENS.phone });

@@ -32,7 +32,7 @@ async function createTable(port: number) {
   const write = () => {
     const ids = Array.from({ length: ROWS_PER_WRITE }, (_, index) => changes.size + index);
     for (const id of ids) changes.set(id, 'cud');
-    const statementsOf = (id) => `
+    const statementsOf = (id: number) => `
       insert into orders values (${id}, false);
       update orders set paid = true where id = ${id};
       delete from orders where id = ${id};
@@ -44,12 +44,13 @@ async function createTable(port: number) {
 
 /** Returns the operation codes in the topic by row id, in the order of their records. */
 async function readChanges(bootstrap: string) {
-  const changes = new Map();
+  const changes = new Map<number, string>();
   for (const [, , value] of await readAll(bootstrap, TOPIC, { timeoutMs: 30_000 }).catch(() => [])) {
     // A tombstone follows each deletion.
     if (value === '') continue;
-    const { op, before, after } = JSON.parse(value);
-    const { id } = after ?? before;
+    const { op, before, after }: { op: string; before: { id: number } | null; after: { id: number } | null } =
+      JSON.parse(value);
+    const { id } = after ?? before!;
     changes.set(id, `${changes.get(id) ?? ''}${op}`);
   }
   return changes;
@@ -72,7 +73,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
         const found = await readChanges(bootstrap);
         return [...changes].every(([id, operations]) => withoutRepeats(found.get(id)) === operations) && found;
       });
-    const config = JSON.parse(codeBlocks(PAGE, 'json')[0]);
+    const config: Record<string, string> = JSON.parse(codeBlocks(PAGE, 'json')[0]!);
     await worker.isReady();
     await worker.request(`${CONNECTOR}/config`, 'PUT', {
       ...config,
@@ -86,8 +87,8 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     await worker.request(`${CONNECTOR}/tasks/0/restart`, 'POST');
     await write();
     const found = await isCaughtUp();
-    expect(found.get(0) === 'r', `the task took ${found.get(0).length} snapshots`);
-    const countOf = (byId) => [...byId.values()].join('').length;
+    expect(found.get(0) === 'r', `the task took ${found.get(0)!.length} snapshots`);
+    const countOf = (byId: Map<number, string>) => [...byId.values()].join('').length;
     note(`all ${countOf(changes)} changes are in the topic, ${countOf(found) - countOf(changes)} of them repeated`);
   } catch (error) {
     throw withDetails(error, worker.output());

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { startFlinkCopier } from '../harness/clients/flink-copier.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
 import { expect, until, withDetails } from '../harness/process.ts';
@@ -19,7 +19,7 @@ const copiedWithinMs = 90_000;
  * Copies lines in rounds. The second round kills and restarts the job, the third a broker. `strategy` is how Flink
  * finds the open transactions of a killed job: by probing their IDs or by listing them.
  */
-async function copyThrough({ cluster, strategy }) {
+async function copyThrough({ cluster, strategy }: { cluster: Cluster; strategy: string }) {
   const { bootstrap, data } = cluster;
   const input = `${strategy}-input`;
   const output = `${strategy}-output`;
@@ -48,7 +48,7 @@ async function copyThrough({ cluster, strategy }) {
     copier.kill();
     copier = start();
     await everythingIsCopied();
-    const [victim] = cluster.ids('broker');
+    const victim = cluster.ids('broker')[0]!;
     const writing = write();
     await cluster.kill9('broker', victim);
     await writing;

@@ -6,6 +6,8 @@ import { startWorker } from '../harness/clients/connect.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { expect, until, withDetails } from '../harness/process.ts';
 
+type Worker = Awaited<ReturnType<typeof startWorker>>;
+
 export const title =
   'Kafka Connect in distributed mode copies a file through a topic into another while a worker and a broker are killed';
 export const needs = ['kcat', 'connect'];
@@ -21,7 +23,7 @@ export const covers = [
 const topic = 'lines';
 const linesPerRound = 500;
 const copiedWithinMs = 60_000;
-const connector = (kind: string, more) => ({
+const connector = (kind: string, more: Record<string, string>) => ({
   'connector.class': `org.apache.kafka.connect.file.FileStream${kind}Connector`,
   'tasks.max': '1',
   ...more,
@@ -29,8 +31,8 @@ const connector = (kind: string, more) => ({
 
 const linesOf = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []);
 
-async function copyLines(cluster: Cluster, workers, { input, output }) {
-  const written = [];
+async function copyLines(cluster: Cluster, workers: Worker[], { input, output }: { input: string; output: string }) {
+  const written: string[] = [];
   const append = () => {
     const lines = Array.from({ length: linesPerRound }, (_, index) => `line ${written.length + index}`);
     written.push(...lines);
@@ -43,12 +45,12 @@ async function copyLines(cluster: Cluster, workers, { input, output }) {
     });
   append();
   await isCopied();
-  const [victim] = cluster.ids('broker');
+  const victim = cluster.ids('broker')[0]!;
   await cluster.kill9('broker', victim);
   append();
   await isCopied();
   cluster.restart('broker', victim);
-  await workers[0].kill();
+  await workers[0]!.kill();
   append();
   await isCopied();
   return written;
@@ -57,15 +59,16 @@ async function copyLines(cluster: Cluster, workers, { input, output }) {
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000'] });
   const { bootstrap, data } = cluster;
-  const workers = [];
-  const [input, output] = ['input.txt', 'output.txt'].map((name) => join(data, name));
+  const workers: Worker[] = [];
+  const input = join(data, 'input.txt');
+  const output = join(data, 'output.txt');
   try {
     for (const name of ['first', 'second']) workers.push(await startWorker({ bootstrap, directory: data, name }));
     await Promise.all(workers.map((worker) => worker.isReady()));
     writeFileSync(input, '');
     const shape = ['--partitions', '1', '--replication-factor', '3'];
     await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
-    const [, worker] = workers;
+    const worker = workers[1]!;
     await worker.request('/connectors/source/config', 'PUT', connector('Source', { file: input, topic }));
     await worker.isRunning('source');
     await worker.request('/connectors/sink/config', 'PUT', connector('Sink', { file: output, topics: topic }));

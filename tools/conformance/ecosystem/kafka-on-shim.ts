@@ -17,7 +17,7 @@ const WITHIN_MS = 60_000;
 export async function run(note: Note, { startCluster }: CaseContext) {
   let log = '';
   const cluster = await startCluster({ brokers: 1, shims: 1, log: (chunk) => (log += chunk) });
-  const [shim] = cluster.ids('zookeeper');
+  const shim = cluster.ids('zookeeper')[0]!;
   const options = { zookeeper: cluster.listener('zookeeper', shim, 'ZOOKEEPER'), classPath: kafka3ClassPath() };
   const restartShim = async () => {
     await cluster.kill9('zookeeper', shim);
@@ -27,7 +27,10 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   let kafka;
   try {
     const failure = await startApacheKafka(options).then(({ stop }) => stop(), String);
-    expect(failure?.includes('NoAuth for /brokers/ids'), `Kafka did not exit with NoAuth: ${failure}`);
+    expect(
+      typeof failure === 'string' && failure.includes('NoAuth for /brokers/ids'),
+      `Kafka did not exit with NoAuth: ${failure}`,
+    );
     const namesKey = (line: string) => line.includes(KEY) && line.includes('/brokers/ids');
     await until(`the shim to log ${KEY}`, WITHIN_MS, () => log.split('\n').some(namesKey));
 

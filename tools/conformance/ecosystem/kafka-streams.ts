@@ -49,7 +49,7 @@ async function createTopics(bootstrap: string, application: string) {
 }
 
 /** Checks that the topic has the counts 1 to `count` exactly once for each word. */
-function checkCounts(topic: string, rows, count: number) {
+function checkCounts(topic: string, rows: string[], count: number) {
   const seen = new Set(rows);
   expect(seen.size === rows.length, `${topic}: ${rows.length - seen.size} of ${rows.length} numbers stand twice`);
   const expected = words.flatMap((word) => Array.from({ length: count }, (_, index) => `${word} ${index + 1}`));
@@ -80,15 +80,15 @@ async function countThrough(cluster: Cluster, protocol: string) {
         if ((await read(topic)).length < count * words.length) return false;
       return true;
     });
-  const instances = [start('first')];
-  const [first] = instances;
+  const first = start('first');
+  const instances = [first];
   try {
     await write();
     await everythingIsCounted();
     const second = start('second');
     instances.push(second);
     await second.isRunning();
-    const [victim] = cluster.ids('broker');
+    const victim = cluster.ids('broker')[0]!;
     const written = write();
     await cluster.kill9('broker', victim);
     await written;
@@ -117,7 +117,7 @@ async function countThrough(cluster: Cluster, protocol: string) {
 }
 
 /** Describes the empty streams group with kafka-streams-groups, then deletes it. */
-async function describeAndDelete({ bootstrap }) {
+async function describeAndDelete({ bootstrap }: Cluster) {
   const group = ['--group', 'streams-words'];
   const described = await kafkaTool('kafka-streams-groups', bootstrap, '--describe', ...group, '--state');
   expect(/streams-words .*sticky +Empty +0/.test(described), `kafka-streams-groups describes ${described}`);

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
+import type { Admin } from 'kafkajs';
 import { startApacheKafka } from '../harness/apache-kafka.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startMirrorMaker } from '../harness/clients/mirror-maker.ts';
@@ -9,6 +10,16 @@ import { pageLines } from '../harness/page-commands.ts';
 import { expect, run as runCommand, withDetails, type RunOptions } from '../harness/process.ts';
 import { parseProperties, readProperties } from '../harness/properties.ts';
 import { javaSecurityFile, kafkajsSecurity } from '../harness/secured/client-security.ts';
+
+type MirrorMaker = ReturnType<typeof startMirrorMaker>;
+
+/** One direction of the replication. `copy` is the name of the topic in `target`. */
+interface Flow {
+  source: ReturnType<typeof clientsOf>;
+  target: ReturnType<typeof clientsOf>;
+  copy: string;
+  group: string;
+}
 
 export const title =
   'MirrorMaker 2 copies records and group offsets from and to Apache Kafka while each broker and a controller are killed';
@@ -44,7 +55,7 @@ function clientsOf(name: string, bootstrap: string) {
   return {
     name,
     count: () => written,
-    async administer(action) {
+    async administer<Result>(action: (admin: Admin) => Promise<Result>) {
       const admin = kafka.admin();
       await admin.connect();
       return action(admin).finally(() => admin.disconnect());
@@ -69,12 +80,12 @@ function clientsOf(name: string, bootstrap: string) {
         (left, right) => Number.parseInt(left) - Number.parseInt(right),
       ),
     /** Reads to the end as a member of a group, commits, and returns the values. */
-    consume: (group, topic: string) => kcat(['-G', group, '-X', 'auto.offset.reset=earliest', '-e', topic]),
+    consume: (group: string, topic: string) => kcat(['-G', group, '-X', 'auto.offset.reset=earliest', '-e', topic]),
   };
 }
 
 /** Creates the topic with a log start offset above 0, so that the copy has other offsets, and a group that reads it. */
-async function prepare({ source, group }) {
+async function prepare({ source, group }: Flow) {
   await source.write();
   const partitions = Array.from({ length: PARTITIONS }, (_, partition) => ({
     partition,
@@ -89,7 +100,7 @@ async function prepare({ source, group }) {
 }
 
 /** Waits until each partition of the copy has the records of its source, in the same order. Duplicates are allowed. */
-async function isCopied(mirrorMaker, { source, target, copy }) {
+async function isCopied(mirrorMaker: MirrorMaker, { source, target, copy }: Flow) {
   const expected = source.count() - DELETED_RECORDS * PARTITIONS;
   const records = await mirrorMaker.until(
     `the ${expected} acknowledged records in ${source.name}`,
@@ -106,12 +117,12 @@ async function isCopied(mirrorMaker, { source, target, copy }) {
 }
 
 /** Moves a group that has read everything to the target, where it must read exactly the records that follow. */
-async function moveGroup(mirrorMaker, flow) {
+async function moveGroup(mirrorMaker: MirrorMaker, flow: Flow) {
   const { source, target, copy, group } = flow;
   await source.consume(group, TOPIC);
-  const isAtEnd = async (admin) => {
+  const isAtEnd = async (admin: Admin) => {
     const ends = await admin.fetchTopicOffsets(copy);
-    const [{ partitions }] = await admin.fetchOffsets({ groupId: group, topics: [copy] });
+    const { partitions } = (await admin.fetchOffsets({ groupId: group, topics: [copy] }))[0]!;
     return ends.every(({ partition, high }) =>
       partitions.some((each) => each.partition === partition && each.offset === high),
     );
@@ -127,11 +138,11 @@ async function moveGroup(mirrorMaker, flow) {
 }
 
 /** The configuration that the page shows, with the client properties of a secured cluster under Milena's alias. */
-function propertiesOf(addresses) {
+function propertiesOf(addresses: Record<string, string>) {
   const securityFile = javaSecurityFile();
   const security = Object.entries(securityFile === undefined ? {} : readProperties(securityFile));
   return {
-    ...parseProperties(pageLines(PAGE, 'properties', addresses)[0]),
+    ...parseProperties(pageLines(PAGE, 'properties', addresses)[0]!),
     ...Object.fromEntries(security.map(([key, value]) => [`milena.${key}`, value])),
   };
 }
@@ -147,7 +158,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     { source: kafka, target: milena, copy: `kafka.${TOPIC}`, group: 'billing' },
     { source: milena, target: kafka, copy: `milena.${TOPIC}`, group: 'shipping' },
   ];
-  const inBothDirections = (action) => Promise.all(flows.map(action));
+  const inBothDirections = (action: (flow: Flow) => Promise<unknown>) => Promise.all(flows.map(action));
   await inBothDirections(prepare);
   const mirrorMaker = startMirrorMaker({
     file: join(cluster.data, 'mm2.properties'),

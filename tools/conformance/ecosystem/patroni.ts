@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { ProcessRole } from '@milena/model';
 import { parse } from 'yaml';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startPatroni } from '../harness/clients/patroni.ts';
@@ -8,6 +9,10 @@ import { codeBlocks } from '../harness/page-commands.ts';
 import { psql } from '../harness/postgres.ts';
 import { expect, run as runCommand, withDetails } from '../harness/process.ts';
 import { clientCredentials } from '../harness/secured/client-security.ts';
+
+type Member = Awaited<ReturnType<typeof startPatroni>>;
+type Writer = ReturnType<typeof createWriter>;
+type PatroniConfig = Parameters<typeof startPatroni>[1] & { zookeeper: { hosts?: string[] } };
 
 export const title =
   'Patroni keeps its primary while shims and a controller are killed, and fails over without losing a commit';
@@ -27,7 +32,10 @@ const WITHIN_MS = 120_000;
 /** The configuration that the page shows, with the TLS settings and their certificate on a secured cluster. */
 async function configOf(cluster: Cluster) {
   const security = join(cluster.data, 'security');
-  const [config, tls] = codeBlocks(PAGE, 'yaml').map((block) => parse(block.replaceAll('/etc/patroni', security)));
+  const [config, tls] = codeBlocks(PAGE, 'yaml').map((block): PatroniConfig =>
+    parse(block.replaceAll('/etc/patroni', security)),
+  );
+  expect(config !== undefined && tls !== undefined, `${PAGE} lacks a configuration of Patroni`);
   config.zookeeper.hosts = cluster.ids('zookeeper').map((id) => cluster.listener('zookeeper', id, 'ZOOKEEPER'));
   if (clientCredentials() === undefined) return config;
   await runCommand(process.execPath, [milena, 'certificate', security, 'patroni']);
@@ -36,29 +44,33 @@ async function configOf(cluster: Cluster) {
 
 /** Commits rows on whichever member is the primary, and fails if two members are. */
 function createWriter() {
-  const committed = [];
-  const isPrimary = async ({ port }) => `${await psql(port, 'select pg_is_in_recovery()').catch(() => [])}` === 'f';
+  const committed: string[] = [];
+  const isPrimary = async ({ port }: Member) =>
+    `${await psql(port, 'select pg_is_in_recovery()').catch(() => [])}` === 'f';
   return {
     committed,
     /** Returns the member that committed a row; undefined if there is no primary. */
-    async write(members) {
+    async write(members: Member[]) {
       await delay(250);
       const primaries = [];
       for (const member of members) if (await isPrimary(member)) primaries.push(member);
       expect(primaries.length <= 1, 'both members are primaries');
       if (primaries.length === 0) return undefined;
-      committed.push(...(await psql(primaries[0].port, 'insert into orders default values returning id')));
+      committed.push(...(await psql(primaries[0]!.port, 'insert into orders default values returning id')));
       return primaries[0];
     },
   };
 }
 
 /** Kills the active controller and then each shim, so that every member loses its connection. */
-async function killWithoutFailover(cluster: Cluster, [primary, standby], writer) {
+async function killWithoutFailover(cluster: Cluster, [primary, standby]: [Member, Member], writer: Writer) {
   const identity = async () => `${await psql(primary.port, 'select pg_postmaster_start_time()')}`;
   const before = await identity();
-  const shims = cluster.ids('zookeeper').map((id) => ({ role: 'zookeeper', id }));
-  for (const { role, id } of [{ role: 'controller', id: await cluster.activeController(WITHIN_MS) }, ...shims]) {
+  const shims = cluster.ids('zookeeper').map((id): { role: ProcessRole; id: number } => ({ role: 'zookeeper', id }));
+  for (const { role, id } of [
+    { role: 'controller' as const, id: await cluster.activeController(WITHIN_MS) },
+    ...shims,
+  ]) {
     await cluster.kill9(role, id);
     // A shim serves reads until it notices that the controller is gone, so only later ones prove anything.
     await cluster.activeController(WITHIN_MS);
@@ -66,7 +78,7 @@ async function killWithoutFailover(cluster: Cluster, [primary, standby], writer)
     await primary.until(`both members to reach ZooKeeper without ${role} ${id}`, WITHIN_MS, async () => {
       expect((await writer.write([primary, standby])) === primary, `the kill of ${role} ${id} demoted the primary`);
       const statuses = [await primary.status(), await standby.status()];
-      return statuses.every((status) => status.dcs_last_seen > killedAt && !status.cluster_unlocked);
+      return statuses.every((status) => status.dcs_last_seen! > killedAt && !status.cluster_unlocked);
     });
     cluster.restart(role, id);
     await cluster.isReady(role, id, WITHIN_MS);
@@ -76,7 +88,7 @@ async function killWithoutFailover(cluster: Cluster, [primary, standby], writer)
 }
 
 /** Kills the primary, and then the active controller, whose successor must expire the session that holds the lock. */
-async function failOver(cluster: Cluster, [primary, standby], writer) {
+async function failOver(cluster: Cluster, [primary, standby]: [Member, Member], writer: Writer) {
   await standby.until('a synchronous standby', WITHIN_MS, async () => (await standby.status()).sync_standby);
   expect((await writer.write([primary, standby])) === primary, 'the primary changed');
   await primary.kill();
@@ -88,7 +100,7 @@ async function failOver(cluster: Cluster, [primary, standby], writer) {
 
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ brokers: 1, shims: 2 });
-  const members = [];
+  const members: Member[] = [];
   try {
     const config = await configOf(cluster);
     const primary = await startPatroni('first', config);

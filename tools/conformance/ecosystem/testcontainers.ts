@@ -52,7 +52,7 @@ export async function run(note: Note) {
     for (const image of [IMAGE, KRAFT_IMAGE]) await engine.docker(['tag', 'milena-dev', image]);
     for (const [name, [command, ...args]] of Object.entries(roundTrips())) {
       const value = randomUUID();
-      const { stdout } = await engine.run(command, [...args, value], { env, timeoutMs: 120_000 });
+      const { stdout } = await engine.run(command!, [...args, value], { env, timeoutMs: 120_000 });
       expect(stdout === `${value}\n`, `${name}: produced ${value}, but consumed: ${stdout}`);
       note(`${name}: produced and consumed`);
     }

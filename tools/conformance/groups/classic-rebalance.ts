@@ -2,8 +2,15 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
 import { watchCommitted } from '../harness/clients/committed-offsets.ts';
-import { memberClients, shared, startMember } from '../harness/clients/group-member.ts';
-import { kafkaTool, table } from '../harness/clients/kafka-tools.ts';
+import {
+  type memberClients,
+  shared,
+  startMember,
+  type MemberClient,
+  type GroupMember,
+  type MemberRecord,
+} from '../harness/clients/group-member.ts';
+import { kafkaTool, table, type KafkaToolName } from '../harness/clients/kafka-tools.ts';
 import { metadataOf } from '../harness/clients/kcat.ts';
 import { startLoad } from '../harness/clients/load.ts';
 import { commitsInLog, coordinatorOf } from '../harness/clients/offsets-topic.ts';
@@ -26,11 +33,11 @@ export const gateClusterKinds = ['quorum', 'milena-zookeeper'];
 export const isQuiet = true;
 
 const partitions = 6;
-const clients = Object.keys(memberClients);
+const clients = ['kafkajs', 'platformatic', 'kcat'] satisfies (keyof typeof memberClients)[];
 const settleMs = 120_000;
 
 /** One client's group with its topic, load, members and watcher. */
-async function startGroup(cluster: Cluster, client: string) {
+async function startGroup(cluster: Cluster, client: MemberClient) {
   const { bootstrap, data } = cluster;
   const topic = `topic-${client}`;
   const group = `group-${client}`;
@@ -38,17 +45,23 @@ async function startGroup(cluster: Cluster, client: string) {
   await milenaJson('topic', 'create', topic, ...counts, '--bootstrap-server', bootstrap);
   const load = await startLoad({ bootstrap, topic, partitions, producer: client, rate: 60, directory: data });
   const watched = watchCommitted({ bootstrap, topic, group });
-  const allMembers = [];
+  const allMembers: GroupMember[] = [];
   const join = () => {
     const member = startMember(client, { bootstrap, topic, group });
     allMembers.push(member);
     return member;
   };
-  return { client, topic, group, load, watched, allMembers, join, members: [] };
+  const members: GroupMember[] = [];
+  return { client, topic, group, load, watched, allMembers, join, members };
 }
 
+type Group = Awaited<ReturnType<typeof startGroup>>;
+
+/** The end offset of each partition, by group. */
+type Ends = ReadonlyMap<Group, ReadonlyMap<number, number>>;
+
 /** Waits until the committed offset of every partition has advanced. */
-async function movesOn({ client, load, watched, members }, timeoutMs: number) {
+async function movesOn({ client, load, watched, members }: Group, timeoutMs: number) {
   const before = await watched.fresh();
   const started = performance.now();
   const behind = () =>
@@ -68,12 +81,12 @@ async function movesOn({ client, load, watched, members }, timeoutMs: number) {
 }
 
 /** Checks rebalances: two members split the partitions, one leaves and the other gets all, then a new member joins. */
-async function shareAndRebalance(each) {
+async function shareAndRebalance(each: Group) {
   each.members = [each.join(), each.join()];
   await shared(each.members, partitions, settleMs);
   await movesOn(each, settleMs);
-  await each.members[0].stop();
-  each.members = [each.members[1]];
+  await each.members[0]!.stop();
+  each.members = [each.members[1]!];
   await shared(each.members, partitions, settleMs);
   each.members.push(each.join());
   await shared(each.members, partitions, settleMs);
@@ -81,15 +94,15 @@ async function shareAndRebalance(each) {
 }
 
 /** Kills the coordinator of every group, one broker after the other. */
-async function killCoordinators(cluster: Cluster, groups, note: Note) {
-  const took = new Map(groups.map((each) => [each, []]));
-  const orphaned = new Set();
+async function killCoordinators(cluster: Cluster, groups: readonly Group[], note: Note) {
+  const took = new Map<Group, number[]>(groups.map((each) => [each, []]));
+  const orphaned = new Set<Group>();
   for (const each of groups) {
     if (orphaned.has(each)) continue;
     const broker = await coordinatorOf(cluster, each.group);
     for (const other of groups) if ((await coordinatorOf(cluster, other.group)) === broker) orphaned.add(other);
     await cluster.kill9('broker', broker);
-    await Promise.all(groups.map(async (other) => took.get(other).push(await movesOn(other, settleMs))));
+    await Promise.all(groups.map(async (other) => took.get(other)!.push(await movesOn(other, settleMs))));
     const successor = await coordinatorOf(cluster, each.group);
     expect(successor !== broker, `${each.client}: broker ${broker} is dead and still shown as the coordinator`);
     cluster.restart('broker', broker);
@@ -102,9 +115,9 @@ async function killCoordinators(cluster: Cluster, groups, note: Note) {
 }
 
 /** After all members leave and every process restarts, new members resume exactly at the committed offsets. */
-async function restartAndResume(cluster: Cluster, groups, note: Note) {
+async function restartAndResume(cluster: Cluster, groups: readonly Group[], note: Note) {
   await Promise.all(groups.flatMap(({ members }) => members.map((member) => member.stop())));
-  const left = new Map();
+  const left = new Map<Group, Map<number, number>>();
   for (const each of groups) left.set(each, await each.watched.fresh());
   const started = performance.now();
   await cluster.restartAll('SIGTERM');
@@ -113,10 +126,10 @@ async function restartAndResume(cluster: Cluster, groups, note: Note) {
   for (const each of groups) {
     await shared(each.members, partitions, settleMs);
     await movesOn(each, settleMs);
-    const first = new Map();
+    const first = new Map<number, number>();
     for (const { partition, offset } of each.members.flatMap(({ records }) => records))
       first.set(partition, Math.min(offset, first.get(partition) ?? Infinity));
-    for (const [partition, offset] of left.get(each))
+    for (const [partition, offset] of left.get(each)!)
       expect(
         first.get(partition) === offset,
         `${each.client}: partition ${partition} resumed at ${first.get(partition)}, committed was ${offset}`,
@@ -128,22 +141,22 @@ async function restartAndResume(cluster: Cluster, groups, note: Note) {
 async function endOffsets(bootstrap: string, topic: string) {
   const queries = Array.from({ length: partitions }, (_, partition) => ['-t', `${topic}:${partition}:-1`]).flat();
   const { stdout } = await runCommand('kcat', ['-b', bootstrap, '-Q', ...queries]);
-  return new Map([...stdout.matchAll(/\[(\d+)\] offset (\d+)/g)].map(([, partition, end]) => [+partition, +end]));
+  return new Map([...stdout.matchAll(/\[(\d+)\] offset (\d+)/g)].map(([, partition, end]) => [+partition!, +end!]));
 }
 
 /**
  * kcat 1.7.1 discards a record polled after SIGTERM although librdkafka counts it as consumed (kcat.c, consume_cb). So
  * the record after the last one of a member that left may never be printed.
  */
-function droppedInLeaving({ client, allMembers }, { partition, offset }) {
+function droppedInLeaving({ client, allMembers }: Group, { partition, offset }: MemberRecord) {
   if (client !== 'kcat') return false;
-  const last = ({ records }) => records.findLast((row) => row.partition === partition)?.offset;
+  const last = ({ records }: GroupMember) => records.findLast((row) => row.partition === partition)?.offset;
   return allMembers.some((member) => member.hasLeft && last(member) === offset - 1);
 }
 
 /** For a failure message: which members received the records around a record that no member received. */
-function around({ allMembers }, { partition, offset, value }) {
-  const near = (row) => row.partition === partition && Math.abs(row.offset - offset) <= 3;
+function around({ allMembers }: Group, { partition, offset, value }: MemberRecord) {
+  const near = (row: MemberRecord) => row.partition === partition && Math.abs(row.offset - offset) <= 3;
   const given = allMembers.map(({ records, assigned }, index) => {
     const rows = records.filter(near).map((row) => `${row.offset} as its ${records.indexOf(row)}th`);
     return `member ${index} of [${assigned}], ${records.length} records: ${rows.join(', ') || 'none of these'}`;
@@ -155,7 +168,7 @@ function around({ allMembers }, { partition, offset, value }) {
  * Checks that a committed offset moved backwards only because a member committed it again. @platformatic/kafka retries
  * a failed commit after rejoining, even if another member has advanced the offset meanwhile.
  */
-async function backwardsOnlyByCommits(cluster: Cluster, { client, group, topic, watched }) {
+async function backwardsOnlyByCommits(cluster: Cluster, { client, group, topic, watched }: Group) {
   const { backwards } = watched;
   if (backwards.length === 0) return;
   const output = `committed offsets of ${group} went backwards: ${JSON.stringify(backwards)}`;
@@ -169,8 +182,8 @@ async function backwardsOnlyByCommits(cluster: Cluster, { client, group, topic, 
 }
 
 /** The load ends, the group commits everything, and every acknowledged record has reached a member. */
-async function drain(cluster: Cluster, each, note: Note) {
-  const rows = (await each.load.stop()).filter(({ error }) => error === undefined);
+async function drain(cluster: Cluster, each: Group, note: Note) {
+  const rows = (await each.load.stop()).filter((row) => row.error === undefined);
   const ends = await endOffsets(cluster.bootstrap, each.topic);
   await until(`${each.client}: everything to be committed`, settleMs, () =>
     [...ends].every(([partition, end]) => each.watched.now().get(partition) === end),
@@ -179,14 +192,14 @@ async function drain(cluster: Cluster, each, note: Note) {
   const distinct = new Set(delivered);
   const missing = rows.filter((row) => !distinct.has(row.value) && !droppedInLeaving(each, row));
   if (missing.length > 0)
-    throw new Error(`${each.client}: ${missing.length} never delivered, as ${around(each, missing[0])}`);
+    throw new Error(`${each.client}: ${missing.length} never delivered, as ${around(each, missing[0]!)}`);
   await backwardsOnlyByCommits(cluster, each);
   note(`${each.client}: ${rows.length} acknowledged, ${delivered.length} delivered, ${distinct.size} different`);
   return ends;
 }
 
 /** Checks the output of kafka-consumer-groups for all groups. */
-async function toolsOfGroups({ bootstrap }, groups, ends) {
+async function toolsOfGroups({ bootstrap }: Cluster, groups: readonly Group[], ends: Ends) {
   const all = groups.flatMap(({ group }) => ['--group', group]);
   const tool = (...args: string[]) => kafkaTool('kafka-consumer-groups', bootstrap, '--describe', ...all, ...args);
   const offsets = table(await tool(), 'CURRENT-OFFSET');
@@ -196,7 +209,7 @@ async function toolsOfGroups({ bootstrap }, groups, ends) {
     const rows = offsets.filter((row) => row.GROUP === group);
     expect(rows.length === partitions, `kafka-consumer-groups shows ${rows.length} partitions of ${group}`);
     for (const row of rows) {
-      const end = `${ends.get(each).get(Number(row.PARTITION))}`;
+      const end = `${ends.get(each)!.get(Number(row.PARTITION))}`;
       expect(
         row.TOPIC === topic && row['CURRENT-OFFSET'] === end && row['LOG-END-OFFSET'] === end && row.LAG === '0',
         `kafka-consumer-groups of ${group}: ${JSON.stringify(row)}, the end is ${end}`,
@@ -210,13 +223,13 @@ async function toolsOfGroups({ bootstrap }, groups, ends) {
 }
 
 async function toolsOfTopicsAndConfigs(cluster: Cluster, topic: string) {
-  const tool = (name: string, ...args: string[]) => kafkaTool(name, cluster.bootstrap, ...args);
+  const tool = (name: KafkaToolName, ...args: string[]) => kafkaTool(name, cluster.bootstrap, ...args);
   const described = await tool('kafka-topics', '--describe', '--topic', topic);
   const { topics } = await metadataOf(cluster.bootstrap, topic);
-  for (const { partition, leader, replicas, isrs } of topics[0].partitions) {
+  for (const { partition, leader, replicas, isrs } of topics[0]!.partitions) {
     const line = described.split('\n').find((each) => new RegExp(`Partition: ${partition}\\s`).test(each)) ?? '';
     const shown = (name: string) => new RegExp(`${name}: ([\\d,]+)`).exec(line)?.[1];
-    const sorted = (ids: string[]) => [...ids].sort((left, right) => left - right).join();
+    const sorted = (ids: (string | number)[]) => [...ids].sort((left, right) => Number(left) - Number(right)).join();
     expect(
       shown('Leader') === `${leader}` &&
         shown('Replicas') === replicas.map(({ id }) => id).join() &&
@@ -247,28 +260,28 @@ async function toolsOfTopicsAndConfigs(cluster: Cluster, topic: string) {
   expect(/InvalidConfigurationException|retention\.ms/.test(rejected), `an invalid value returned: ${rejected}`);
 }
 
-async function tools(cluster: Cluster, groups, ends, note: Note) {
+async function tools(cluster: Cluster, groups: readonly Group[], ends: Ends, note: Note) {
   const listed = await kafkaTool('kafka-consumer-groups', cluster.bootstrap, '--list');
   for (const { group } of groups) expect(listed.split('\n').includes(group), `${group} is not listed:\n${listed}`);
   await toolsOfGroups(cluster, groups, ends);
-  await toolsOfTopicsAndConfigs(cluster, groups[0].topic);
-  await Promise.all(groups[0].members.map((member) => member.stop()));
-  await kafkaTool('kafka-consumer-groups', cluster.bootstrap, '--delete', '--group', groups[0].group);
+  await toolsOfTopicsAndConfigs(cluster, groups[0]!.topic);
+  await Promise.all(groups[0]!.members.map((member) => member.stop()));
+  await kafkaTool('kafka-consumer-groups', cluster.bootstrap, '--delete', '--group', groups[0]!.group);
   const left = await kafkaTool('kafka-consumer-groups', cluster.bootstrap, '--list');
-  expect(!left.split('\n').includes(groups[0].group), `a deleted group is still listed:\n${left}`);
+  expect(!left.split('\n').includes(groups[0]!.group), `a deleted group is still listed:\n${left}`);
   note('kafka-consumer-groups, kafka-topics and kafka-configs agree');
 }
 
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000'] });
-  const groups = [];
+  const groups: Group[] = [];
   try {
     for (const client of clients) groups.push(await startGroup(cluster, client));
     await Promise.all(groups.map(shareAndRebalance));
     note('two members shared, one left, another joined');
     await killCoordinators(cluster, groups, note);
     await restartAndResume(cluster, groups, note);
-    const ends = new Map();
+    const ends = new Map<Group, Map<number, number>>();
     for (const each of groups) ends.set(each, await drain(cluster, each, note));
     await tools(cluster, groups, ends, note);
   } finally {

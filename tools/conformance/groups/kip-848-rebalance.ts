@@ -1,9 +1,9 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
-import { watchCommitted } from '../harness/clients/committed-offsets.ts';
-import { startMember } from '../harness/clients/group-member.ts';
+import { watchCommitted, type CommittedOffsets } from '../harness/clients/committed-offsets.ts';
+import { startMember, type MemberClient, type GroupMember } from '../harness/clients/group-member.ts';
 import { kafkaTool, table } from '../harness/clients/kafka-tools.ts';
-import { startLoad } from '../harness/clients/load.ts';
+import { startLoad, type Load } from '../harness/clients/load.ts';
 import { commitsInLog, coordinatorOf } from '../harness/clients/offsets-topic.ts';
 import { expect, until, withDetails } from '../harness/process.ts';
 
@@ -28,15 +28,17 @@ const group = 'consumers';
 const times = ['session.timeout.ms=10000', 'heartbeat.interval.ms=1000'];
 const settings = times.flatMap((each) => [`group.consumer.${each}`, `group.consumer.min.${each}`]);
 
+type Join = (client: MemberClient) => GroupMember;
+
 /** The number of partitions of each member, according to kafka-consumer-groups. */
-async function membersOf({ bootstrap }) {
+async function membersOf({ bootstrap }: Cluster) {
   const described = await kafkaTool('kafka-consumer-groups', bootstrap, '--describe', '--group', group, '--members');
   return table(described, '#PARTITIONS').map((row) => Number(row['#PARTITIONS']));
 }
 
 /** Waits until the group has `count` members and the partitions are evenly assigned. */
 async function sharedBy(cluster: Cluster, count: number) {
-  let counts = [];
+  let counts: number[] = [];
   await until(`${count} members to share ${partitions} partitions`, settleMs, async () => {
     counts = await membersOf(cluster).catch((error) => [error.message]);
     const sum = counts.reduce((total, each) => total + each, 0);
@@ -47,7 +49,7 @@ async function sharedBy(cluster: Cluster, count: number) {
 }
 
 /** Waits until the committed offset of every partition has advanced. */
-async function movesOn(watched) {
+async function movesOn(watched: CommittedOffsets) {
   const before = await watched.fresh();
   const started = performance.now();
   await until('commits of every partition to move on', settleMs, () =>
@@ -58,13 +60,13 @@ async function movesOn(watched) {
   return Math.round(performance.now() - started);
 }
 
-async function state({ bootstrap }) {
+async function state({ bootstrap }: Cluster) {
   const listed = await kafkaTool('kafka-consumer-groups', bootstrap, '--list', '--type', '--state');
   return listed.split('\n').find((line) => line.startsWith(group)) ?? '';
 }
 
 /** Members of both clients join, leave and are killed; the group must rebalance each time. */
-async function comeAndGo(cluster: Cluster, join, watched) {
+async function comeAndGo(cluster: Cluster, join: Join, watched: CommittedOffsets) {
   const first = join('librdkafka');
   const java = join('java');
   await sharedBy(cluster, 2);
@@ -81,7 +83,7 @@ async function comeAndGo(cluster: Cluster, join, watched) {
   return third;
 }
 
-async function killCoordinator(cluster: Cluster, watched) {
+async function killCoordinator(cluster: Cluster, watched: CommittedOffsets) {
   const broker = await coordinatorOf(cluster, group);
   await cluster.kill9('broker', broker);
   const tookMs = await movesOn(watched);
@@ -91,7 +93,10 @@ async function killCoordinator(cluster: Cluster, watched) {
 }
 
 /** A classic member joins and the others leave: the group is downgraded to classic and continues to consume. */
-async function upgradeAndBack(cluster: Cluster, { join, allMembers, watched }) {
+async function upgradeAndBack(
+  cluster: Cluster,
+  { join, allMembers, watched }: { join: Join; allMembers: GroupMember[]; watched: CommittedOffsets },
+) {
   const classic = join('kafkajs');
   await sharedBy(cluster, 3);
   await movesOn(watched);
@@ -108,7 +113,7 @@ async function upgradeAndBack(cluster: Cluster, { join, allMembers, watched }) {
  * Checks that a committed offset moved backwards only because a member committed it again, according to kafka-dump-log.
  * librdkafka retries a commit whose response was lost, even if it has committed a higher offset meanwhile.
  */
-async function backwardsOnlyByCommits(cluster: Cluster, { backwards }) {
+async function backwardsOnlyByCommits(cluster: Cluster, { backwards }: CommittedOffsets) {
   const commits = await commitsInLog(cluster, { group, topic });
   expect(commits.length > 0, 'kafka-dump-log finds no commits');
   for (const { partition, from, to } of backwards) {
@@ -119,7 +124,10 @@ async function backwardsOnlyByCommits(cluster: Cluster, { backwards }) {
 }
 
 /** Checks that every acknowledged record has reached a member, and that Kafka's tool can read the group's log. */
-async function drain(cluster: Cluster, { load, watched, allMembers }) {
+async function drain(
+  cluster: Cluster,
+  { load, watched, allMembers }: { load: Load; watched: CommittedOffsets; allMembers: GroupMember[] },
+) {
   const rows = (await load.stop()).filter(({ error }) => error === undefined);
   const delivered = () => new Set(allMembers.flatMap(({ records }) => records.map(({ value }) => value)));
   await until('every record to reach a member', settleMs, () => {
@@ -133,8 +141,8 @@ async function drain(cluster: Cluster, { load, watched, allMembers }) {
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000', ...settings] });
   const { bootstrap, data } = cluster;
-  const allMembers = [];
-  const join = (client) => {
+  const allMembers: GroupMember[] = [];
+  const join = (client: MemberClient) => {
     const member = startMember(client, { bootstrap, topic, group });
     allMembers.push(member);
     return member;

@@ -1,8 +1,8 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { kafkaTool, table } from '../harness/clients/kafka-tools.ts';
-import { startLoad } from '../harness/clients/load.ts';
-import { startShareMember } from '../harness/clients/share-member.ts';
+import { startLoad, type LoadRow } from '../harness/clients/load.ts';
+import { startShareMember, type ShareMember } from '../harness/clients/share-member.ts';
 import { capture, expect, until, withDetails } from '../harness/process.ts';
 
 export const title = 'a share group of Java consumers accepts every record once while a partition leader is killed';
@@ -27,8 +27,8 @@ const times = ['record.lock.duration.ms=5000', 'heartbeat.interval.ms=1000'];
 const settings = times.flatMap((each) => [`group.share.${each}`, `group.share.min.${each}`]);
 
 /** The values whose acknowledgement succeeded, each with the time of the response. Fails if one is accepted twice. */
-function acceptedBy(members) {
-  const accepted = new Map();
+function acceptedBy(members: readonly ShareMember[]) {
+  const accepted = new Map<string, number>();
   for (const { what, atMs, value } of members.flatMap(({ events }) => events)) {
     if (what !== 'accepted') continue;
     expect(!accepted.has(value), `${value} was accepted twice`);
@@ -38,7 +38,7 @@ function acceptedBy(members) {
 }
 
 /** Checks that no record is delivered after its acknowledgement succeeded. */
-function checkDeliveries(members) {
+function checkDeliveries(members: readonly ShareMember[]) {
   const accepted = acceptedBy(members);
   const given = members.flatMap(({ events }) => events).filter(({ what }) => what === 'given');
   for (const { atMs, value } of given) {
@@ -49,7 +49,7 @@ function checkDeliveries(members) {
   return `${accepted.size} records accepted, each once; ${again} were given a second time before`;
 }
 
-async function leaderOf({ bootstrap }, partition: number) {
+async function leaderOf({ bootstrap }: Cluster, partition: number) {
   const described = await kafkaTool('kafka-topics', bootstrap, '--describe', '--topic', topic);
   return Number(capture(new RegExp(`Partition: ${partition}\\s+Leader: (\\d+)`), described));
 }
@@ -57,10 +57,10 @@ async function leaderOf({ bootstrap }, partition: number) {
 /**
  * Waits until every record is accepted. If the response was lost with the leader, the record is just not redelivered.
  */
-async function everythingAccepted(members, rows) {
+async function everythingAccepted(members: readonly ShareMember[], rows: readonly LoadRow[]) {
   const stored = rows.filter(({ error }) => error === undefined).map(({ value }) => value);
   const events = () => members.flatMap((member) => member.events);
-  let missing = [];
+  let missing: string[] = [];
   await until('every record to be accepted', settleMs, () => {
     const output = new Set(events().flatMap(({ what, value }) => (what === 'given' ? [] : [value])));
     missing = stored.filter((value) => !output.has(value));
@@ -72,7 +72,7 @@ async function everythingAccepted(members, rows) {
 }
 
 /** Waits until kafka-share-groups reports no lag. */
-async function nothingLeft({ bootstrap }) {
+async function nothingLeft({ bootstrap }: Cluster) {
   let described = '';
   await until('no lag to be left', settleMs, async () => {
     described = await kafkaTool('kafka-share-groups', bootstrap, '--describe', '--group', group);
@@ -86,7 +86,7 @@ async function nothingLeft({ bootstrap }) {
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000', ...settings] });
   const { bootstrap, data } = cluster;
-  const members = [];
+  const members: ShareMember[] = [];
   let load;
   try {
     const counts = ['--partitions', `${partitions}`, '--replication-factor', '3'];
@@ -95,12 +95,13 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     await kafkaTool('kafka-configs', bootstrap, ...earliest, '--add-config', 'share.auto.offset.reset=earliest');
     load = await startLoad({ bootstrap, topic, partitions, rate: 60, directory: data });
     for (let count = 0; count < 3; count += 1) members.push(startShareMember({ bootstrap, topic, group }));
-    const isAtWork = ({ events }) => events.some(({ what }) => what === 'accepted');
+    const isAtWork = ({ events }: ShareMember) => events.some(({ what }) => what === 'accepted');
     await until('three members to share two partitions', settleMs, () => members.every(isAtWork));
     const broker = await leaderOf(cluster, 0);
     await cluster.kill9('broker', broker);
     const killedMs = Date.now();
-    const goesOn = ({ events }) => events.some(({ what, atMs }) => what === 'accepted' && atMs > killedMs + 2_000);
+    const goesOn = ({ events }: ShareMember) =>
+      events.some(({ what, atMs }) => what === 'accepted' && atMs > killedMs + 2_000);
     await until('all members to make progress', settleMs, () => members.every(goesOn));
     cluster.restart('broker', broker);
     await everythingAccepted(members, await load.stop());

@@ -1,12 +1,32 @@
 // Starts Apache Kafka from its published jars, as combined nodes with fresh data. It is the reference for responses.
-import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { spawn, type ChildProcessByStdio } from 'node:child_process';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:net';
+import type { Readable } from 'node:stream';
 import { kafkaClassPath } from './prerequisites.ts';
 import { run, until } from './process.ts';
-import { amended, reservePort, writeProperties } from './properties.ts';
+import { amended, reservePort, writeProperties, type AnyProperties, type Overrides } from './properties.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
+
+export interface ApacheKafkaOptions {
+  set?: Overrides<AnyProperties>;
+  nodes?: number;
+  javaOptions?: readonly string[] | undefined;
+  saslPort?: number | undefined;
+  zookeeper?: string | undefined;
+  classPath?: string | undefined;
+}
+
+interface NodeOptions extends ApacheKafkaOptions {
+  directory: string;
+  voters: string;
+  set: Overrides<AnyProperties>;
+  javaOptions: readonly string[];
+}
+
+export type ApacheKafka = Awaited<ReturnType<typeof startApacheKafka>>;
+export type ApacheKafkaNode = ReturnType<typeof configureNode>;
 
 const host = '127.0.0.1';
 const readyWithinMs = 180_000;
@@ -27,20 +47,13 @@ export async function startApacheKafka({
   nodes: count = 1,
   javaOptions = briefly,
   ...more
-}: {
-  set?: Record<string, string> | ((properties: Record<string, string>) => Record<string, string>);
-  nodes?: number;
-  javaOptions?: string[];
-  saslPort?: number;
-  zookeeper?: string;
-  classPath?: string;
-} = {}) {
-  const directory = mkdtempSync(join(tmpdir(), 'apache-kafka-'));
+}: ApacheKafkaOptions = {}) {
+  const directory = temporaryDirectory('apache-kafka');
   const nodes = [];
   for (let id = 1; id <= count; id += 1)
     nodes.push({ id, port: await reservePort(), controllerPort: await reservePort() });
   const voters = nodes.map(({ id, controllerPort }) => `${id}@${host}:${controllerPort}`).join(',');
-  const started = [];
+  const started: ApacheKafkaNode[] = [];
   const stop = async () => {
     await Promise.all(started.map((node) => node.kill()));
     rmSync(directory, { recursive: true, force: true });
@@ -63,7 +76,10 @@ export async function startApacheKafka({
   };
 }
 
-function configureNode({ id, port, controllerPort }, options) {
+function configureNode(
+  { id, port, controllerPort }: { id: number; port: number; controllerPort: number },
+  options: NodeOptions,
+) {
   const { directory, voters, set, javaOptions, saslPort, zookeeper, classPath = kafkaClassPath() } = options;
   const config = join(directory, `server-${id}.properties`);
   const data = join(directory, `data-${id}`);
@@ -75,7 +91,7 @@ function configureNode({ id, port, controllerPort }, options) {
     listeners: `${listeners},CONTROLLER://${host}:${controllerPort}`,
     'controller.listener.names': 'CONTROLLER',
   };
-  const properties = {
+  const properties: Record<string, string> = {
     ...(zookeeper === undefined ? inKraft : { 'broker.id': `${id}`, listeners, 'zookeeper.connect': zookeeper }),
     'advertised.listeners': listeners,
     'log.dirs': data,
@@ -87,7 +103,7 @@ function configureNode({ id, port, controllerPort }, options) {
   };
   writeProperties(config, amended(properties, set));
   const command = ['-Xmx512m', ...javaOptions, '-cp', classPath];
-  let server;
+  let server: ChildProcessByStdio<null, Readable, Readable> | undefined;
   let log = '';
   const hasEnded = () => server === undefined || server.exitCode !== null || server.signalCode !== null;
   return {
@@ -96,7 +112,7 @@ function configureNode({ id, port, controllerPort }, options) {
     /** The node's log directory. */
     data,
     get pid() {
-      return server.pid;
+      return server!.pid!;
     },
     /** Starts or restarts the node. In KRaft mode, a missing log directory is formatted with `clusterId`. */
     async start(clusterId = CLUSTER_ID) {
@@ -122,7 +138,7 @@ function configureNode({ id, port, controllerPort }, options) {
 }
 
 export function isOpen(port: number) {
-  return new Promise((resolve) => {
+  return new Promise<boolean>((resolve) => {
     const socket = connect(port, host, () => (socket.destroy(), resolve(true)));
     socket.on('error', () => resolve(false));
   });

@@ -1,12 +1,13 @@
 // Starts Apache ZooKeeper from its published jars, with fresh data. It is the reference for the shim's responses.
-import { spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { spawn, type ChildProcessByStdio } from 'node:child_process';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Readable } from 'node:stream';
 import { fourLetters } from './clients/zkcli.ts';
 import { zookeeperClassPath } from './prerequisites.ts';
 import { until } from './process.ts';
-import { reservePort, writeProperties } from './properties.ts';
+import { reservePort, writeProperties, type AnyProperties } from './properties.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
 
 const host = '127.0.0.1';
 const readyWithinMs = 60_000;
@@ -17,12 +18,16 @@ const briefly = ['-XX:TieredStopAtLevel=1'];
  * Starts one server or an ensemble, and resolves when they serve. `set` adds to their configuration, `javaOptions` are
  * for benchmarks. `stop` also deletes their data.
  */
-export async function startApacheZookeeper({ set = {}, servers: count = 1, javaOptions = briefly } = {}) {
-  const directory = mkdtempSync(join(tmpdir(), 'apache-zookeeper-'));
+export async function startApacheZookeeper({
+  set = {},
+  servers: count = 1,
+  javaOptions = briefly,
+}: { set?: AnyProperties; servers?: number; javaOptions?: readonly string[] | undefined } = {}) {
+  const directory = temporaryDirectory('apache-zookeeper');
   const servers = [];
   for (let id = 1; id <= count; id += 1)
     servers.push({ id, port: await reservePort(), ports: `${await reservePort()}:${await reservePort()}` });
-  const members = servers.map(({ id, ports }) => [`server.${id}`, `${host}:${ports}`]);
+  const members = servers.map(({ id, ports }): [string, string] => [`server.${id}`, `${host}:${ports}`]);
   const ensemble = count === 1 ? {} : { initLimit: '10', syncLimit: '5', ...Object.fromEntries(members) };
   const started = servers.map(
     (server) => new ApacheZookeeper(server, { directory, set: { ...ensemble, ...set }, javaOptions }),
@@ -41,11 +46,15 @@ export async function startApacheZookeeper({ set = {}, servers: count = 1, javaO
 }
 
 class ApacheZookeeper {
-  #command;
-  #process;
+  readonly address: string;
+  readonly #command: string[];
+  #process!: ChildProcessByStdio<null, null, Readable>;
   #log = '';
 
-  constructor({ id, port }, { directory, set, javaOptions }) {
+  constructor(
+    { id, port }: { id: number; port: number },
+    { directory, set, javaOptions }: { directory: string; set: AnyProperties; javaOptions: readonly string[] },
+  ) {
     this.address = `${host}:${port}`;
     const dataDir = join(directory, `${id}`);
     mkdirSync(dataDir);
@@ -72,7 +81,7 @@ class ApacheZookeeper {
   }
 
   get pid() {
-    return this.#process.pid;
+    return this.#process.pid!;
   }
 
   /** The server's mode: leader, follower or standalone. Undefined while it is not serving. */

@@ -3,9 +3,20 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProcessRole } from '@milena/model';
 import { SERVICE_OF } from '../../build/services.ts';
+
+import type { Release } from './archives.ts';
 import { Cluster } from './cluster.ts';
 import { expect, run } from './process.ts';
 import { reservePort } from './properties.ts';
+
+type Counts = Partial<Record<ProcessRole, number>>;
+
+interface PlannedNode {
+  role: ProcessRole;
+  id: number;
+  listeners: Record<string, string>;
+  config: string;
+}
 
 const FIRST_ID = { controller: 101, broker: 1, gateway: 201, zookeeper: 301, registry: 401 };
 /** The ports in the sample configurations, by listener. */
@@ -16,17 +27,18 @@ const SAMPLE_PORTS = {
   zookeeper: { ZOOKEEPER: 2181, GRPC: 9095, monitor: 9406 },
   registry: { HTTP: 8081, GRPC: 9645, monitor: 9408 },
 };
+const isRole = (name: string): name is ProcessRole => name in FIRST_ID;
 const READY_WITHIN_MS = 120_000;
 
 /** The environment variables with which a launcher finds no program and no module outside its archive. */
 export const WITHOUT_NODE = { PATH: '/nonexistent', NODE_PATH: '', NODE_OPTIONS: '' };
 
 /** Describes `counts[role]` nodes of each role, on free ports. */
-async function planNodes(counts, directory: string) {
-  const nodes = [];
-  for (const [role, count] of Object.entries(counts)) {
-    for (let id = FIRST_ID[role]; id < FIRST_ID[role] + count; id += 1) {
-      const listeners = {};
+async function planNodes(counts: Counts, directory: string) {
+  const nodes: PlannedNode[] = [];
+  for (const role of Object.keys(counts).filter(isRole)) {
+    for (let id = FIRST_ID[role]; id < FIRST_ID[role] + counts[role]!; id += 1) {
+      const listeners: Record<string, string> = {};
       for (const name of Object.keys(SAMPLE_PORTS[role])) listeners[name] = `127.0.0.1:${await reservePort()}`;
       nodes.push({ role, id, listeners, config: join(directory, `${id}.properties`) });
     }
@@ -35,11 +47,14 @@ async function planNodes(counts, directory: string) {
 }
 
 /** Writes a node's configuration: the sample of its archive with other ports, followed by overrides. */
-function writeConfig({ role, id, listeners, config }, { release, directory, set }) {
+function writeConfig(
+  { role, id, listeners, config }: PlannedNode,
+  { release, directory, set }: { release: Release; directory: string; set: readonly string[] },
+) {
   const service = SERVICE_OF[role];
-  let text = readFileSync(join(release[service].home, 'config', `${service}.properties`), 'utf8');
+  let text = readFileSync(join(release[service]!.home, 'config', `${service}.properties`), 'utf8');
   for (const [name, port] of Object.entries(SAMPLE_PORTS[role]))
-    text = text.replaceAll(`localhost:${port}`, listeners[name]);
+    text = text.replaceAll(`localhost:${port}`, listeners[name]!);
   const overrides = [
     ...(/^node\.id=/m.test(text) ? [`node.id=${id}`, `log.dirs=${join(directory, `${id}`)}`] : []),
     ...set,
@@ -60,8 +75,8 @@ export async function startArchiveCluster({
   directory,
   env = {},
 }: {
-  release: any;
-  counts: Record<string, number>;
+  release: Release;
+  counts: Counts;
   directory: string;
   env?: Record<string, string>;
 }) {
@@ -74,9 +89,13 @@ export async function startArchiveCluster({
   for (const { role, config } of [...controllers, ...withRole('broker')]) {
     const args = ['storage', 'format', '--config', config, '--cluster-id', 'archives'];
     if (role === 'controller') args.push('--initial-controllers', voters.join());
-    await run(release.cli.command, args, { cwd: directory, env: WITHOUT_NODE });
+    await run(release.cli!.command, args, { cwd: directory, env: WITHOUT_NODE });
   }
-  const argvOf = (from, { role, config }) => [from[SERVICE_OF[role]].command, '--config', config];
+  const argvOf = (from: Release, { role, config }: Pick<PlannedNode, 'role' | 'config'>) => [
+    from[SERVICE_OF[role]]!.command,
+    '--config',
+    config,
+  ];
   const cluster = new Cluster({
     ready: {
       bootstrap: withRole('broker')
@@ -88,11 +107,14 @@ export async function startArchiveCluster({
     errors: [],
     environment: { ...WITHOUT_NODE, ...env },
   });
-  const switchTo = async (next, role: ProcessRole, id: number) => {
+  const switchTo = async (next: Release, role: ProcessRole, id: number) => {
     cluster.signal(role, id, 'SIGTERM');
     const code = await cluster.exited(role, id, 30_000);
     expect(code === 0, `${role} ${id} exited with code ${code}`);
-    cluster.process(role, id).argv = argvOf(next, cluster.process(role, id));
+    cluster.process(role, id).argv = argvOf(
+      next,
+      withRole(role).find((node) => node.id === id)!,
+    );
     cluster.restart(role, id);
     await cluster.isReady(role, id, READY_WITHIN_MS);
   };

@@ -2,10 +2,13 @@
 import { mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './cluster.ts';
-import { expect, run } from './process.ts';
-import { BUILD_WITHIN_MS, resolveRevision, withExportOf } from './revisions.ts';
+import { run } from './process.ts';
+import { BUILD_WITHIN_MS, resolveRevision, scriptIn, withExportOf } from './revisions.ts';
 
-const RELEASE = 'tools/release/release.ts';
+/** Unpacked archives, by service or `cli`. */
+export type Release = Record<string, { home: string; command: string; archiveBytes: number }>;
+
+const RELEASE = 'tools/release/release';
 
 /**
  * Builds the archives of this checkout in the directory `out`.
@@ -13,9 +16,9 @@ const RELEASE = 'tools/release/release.ts';
  */
 export async function buildArchives(
   out: string,
-  { level = 0, services = [] }: { level?: number; services?: string[] } = {},
+  { level = 0, services = [] }: { level?: number; services?: readonly string[] } = {},
 ) {
-  const args = [RELEASE, '--out', out, '--level', `${level}`, ...services];
+  const args = [`${RELEASE}.ts`, '--out', out, '--level', `${level}`, ...services];
   await run(process.execPath, args, { cwd: root, timeoutMs: BUILD_WITHIN_MS });
 }
 
@@ -25,11 +28,8 @@ export async function buildArchives(
  */
 export async function buildArchivesOf(revision: string, out: string) {
   const commit = await resolveRevision(revision);
-  const hasTool =
-    (await run('git', ['cat-file', '-e', `${commit}:${RELEASE}`], { cwd: root, anyExit: true })).code === 0;
-  expect(hasTool, `${revision} (${commit}) cannot build release archives, because it has no ${RELEASE}`);
   await withExportOf(commit, async (tree) => {
-    const args = ['tools/runtime/exec.mjs', RELEASE, '--out', out, '--level', '0'];
+    const args = ['tools/runtime/exec.mjs', scriptIn(tree, RELEASE), '--out', out, '--level', '0'];
     await run(process.execPath, args, { cwd: tree, timeoutMs: BUILD_WITHIN_MS }).catch((error) => {
       throw new Error(`${revision} (${commit}) failed to build its release archives: ${error.message}`);
     });
@@ -41,14 +41,11 @@ export async function buildArchivesOf(revision: string, out: string) {
  * Unpacks each archive of `directory` into an empty directory of its own below `into`.
  * @returns By service: the unpacked directory, the path of the launcher, and the size of the archive.
  */
-export async function unpackArchives(
-  directory: string,
-  into: string,
-): Promise<Record<string, { home: string; command: string; archiveBytes: number }>> {
-  const unpacked = [];
+export async function unpackArchives(directory: string, into: string): Promise<Release> {
+  const unpacked: [string, Release[string]][] = [];
   for (const file of readdirSync(directory)) {
     const [, name, service] = /^(milena-([a-z-]+)-\d.*)\.tar\.gz$/.exec(file) ?? [];
-    if (name === undefined) continue;
+    if (name === undefined || service === undefined) continue;
     mkdirSync(join(into, service), { recursive: true });
     await run('tar', ['-xzf', join(directory, file), '-C', join(into, service)], { timeoutMs: BUILD_WITHIN_MS });
     const home = join(into, service, name);

@@ -1,8 +1,44 @@
 // Generates pairs of similar Avro schemas. A schema is a graph, in which a named type is one object for all its uses.
 import { seededRandom, type SeededRandom } from './seeded-random.ts';
 
+/** A node of the graph. Which of the optional properties it has depends on `type`. */
+interface AvroType {
+  type: string;
+  name?: string;
+  namespace?: string;
+  aliases?: string[];
+  fields?: Field[];
+  symbols?: string[];
+  size?: number;
+  items?: AvroType;
+  values?: AvroType;
+  branches?: AvroType[];
+  logicalType?: string | undefined;
+  precision?: number;
+  scale?: number;
+}
+
+interface Field {
+  name: string;
+  type: AvroType;
+  hasDefault: boolean;
+  order: string | undefined;
+  aliases?: string[];
+}
+
+interface Schema {
+  named: AvroType[];
+  root: AvroType;
+}
+
+/** A place of the graph that holds a type. */
+interface Slot {
+  type: AvroType;
+  replace: (type: AvroType) => void;
+}
+
 const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'];
-const LOGICAL_TYPES = {
+const LOGICAL_TYPES: Record<string, (string | undefined)[]> = {
   int: ['date', 'time-millis'],
   long: ['time-micros', 'timestamp-millis', 'timestamp-nanos', 'local-timestamp-micros'],
 };
@@ -14,10 +50,10 @@ const raw = (text: string) => ({ raw: text });
 const DOUBLES = ['1.50', '1e10', '-0.0', '0.0001', '12345678.5', '3'];
 const PROPERTIES = [...DOUBLES, '9007199254740993', '"\\u001f\\/é\\n"', '{"2":null, "1":[true]}'];
 
-const some = (random: SeededRandom, items) => items.filter(() => random.chance(0.5));
-const fullName = (type) => (type.namespace === '' ? type.name : `${type.namespace}.${type.name}`);
-const branchName = (type) => (type.name === undefined ? type.type : fullName(type));
-const distinct = (types) => [...new Map(types.map((type) => [branchName(type), type])).values()];
+const some = <Item>(random: SeededRandom, items: readonly Item[]) => items.filter(() => random.chance(0.5));
+const fullName = (type: AvroType) => (type.namespace === '' ? type.name! : `${type.namespace}.${type.name}`);
+const branchName = (type: AvroType) => (type.name === undefined ? type.type : fullName(type));
+const distinct = (types: readonly AvroType[]) => [...new Map(types.map((type) => [branchName(type), type])).values()];
 
 function annotations(random: SeededRandom) {
   return {
@@ -27,14 +63,14 @@ function annotations(random: SeededRandom) {
   };
 }
 
-function newField(random: SeededRandom, named, depth: number, name: string) {
+function newField(random: SeededRandom, named: AvroType[], depth: number, name: string): Field {
   const order = random.chance(0.1) ? random.pick(['ascending', 'ignore']) : undefined;
   return { name, type: newType(random, named, depth), hasDefault: random.chance(0.4), order, ...annotations(random) };
 }
 
-function newNamedType(random, named, depth: number, kind: string) {
+function newNamedType(random: SeededRandom, named: AvroType[], depth: number, kind: string): AvroType {
   // Java cannot resolve a recursive record of the null namespace from inside another namespace.
-  const hasNamespace = named.length === 0 ? random.chance(0.8) : named[0].namespace !== '';
+  const hasNamespace = named.length === 0 ? random.chance(0.8) : named[0]!.namespace !== '';
   const namespace = hasNamespace && (kind === 'record' || random.chance(0.9)) ? random.pick(NAMESPACES) : '';
   // Types in different namespaces may share a name. One in the null namespace would be hidden by such a type.
   const name = namespace === '' ? `N${named.length}` : `T${random.below(named.length + 1)}`;
@@ -48,7 +84,7 @@ function newNamedType(random, named, depth: number, kind: string) {
   return Object.assign(type, { fields: names.map((each) => newField(random, named, depth - 1, each)) });
 }
 
-function newType(random, named, depth: number) {
+function newType(random: SeededRandom, named: AvroType[], depth: number): AvroType {
   const kinds = ['record', 'record', 'union', 'union', 'enum', 'fixed', 'array', 'map', 'known', 'known', 'primitive'];
   const kind = random.pick(depth > 0 ? kinds : ['primitive', 'primitive', 'known']);
   if (kind === 'known' && named.length > 0) return random.pick(named);
@@ -64,20 +100,25 @@ function newType(random, named, depth: number) {
   return { type, logicalType: random.chance(0.3) ? random.pick(LOGICAL_TYPES[type] ?? [undefined]) : undefined };
 }
 
-/** Every place of the graph that holds a type, as `[holder, key]`. */
-function slotsOf(holder, key: string, seen = new Set()) {
-  const type = holder[key];
-  if (seen.has(type)) return [[holder, key]];
+/** Every place of the graph that holds a type, starting with `holder[key]`. */
+function slotsOf<Key extends string | number>(
+  holder: { [Each in Key]?: AvroType },
+  key: Key,
+  seen = new Set<AvroType>(),
+): Slot[] {
+  const type: AvroType = holder[key]!;
+  const slot: Slot = { type, replace: (other) => (holder[key] = other) };
+  if (seen.has(type)) return [slot];
   seen.add(type);
   return [
-    [holder, key],
-    ...['items', 'values'].flatMap((each) => (type[each] === undefined ? [] : slotsOf(type, each, seen))),
-    ...(type.branches ?? []).flatMap((_, index) => slotsOf(type.branches, index, seen)),
+    slot,
+    ...(['items', 'values'] as const).flatMap((each) => (type[each] === undefined ? [] : slotsOf(type, each, seen))),
+    ...(type.branches ?? []).flatMap((_, index) => slotsOf<number>(type.branches!, index, seen)),
     ...(type.fields ?? []).flatMap((field) => slotsOf(field, 'type', seen)),
   ];
 }
 
-function changeFields(random: SeededRandom, named, { fields }) {
+function changeFields(random: SeededRandom, named: AvroType[], fields: Field[]) {
   const field = random.pick(fields);
   const unused = random.pick(FIELDS.filter((name) => fields.every((each) => each.name !== name))) ?? 'extra';
   const change = field === undefined ? 'add' : random.pick(['add', 'remove', 'rename', 'alias', 'reverse']);
@@ -88,37 +129,43 @@ function changeFields(random: SeededRandom, named, { fields }) {
   if (change === 'reverse') fields.reverse();
 }
 
-function mutate(random, schema) {
-  const [holder, key] = random.pick(slotsOf(schema, 'root'));
-  const type = holder[key];
+function mutate(random: SeededRandom, schema: Schema) {
+  const { type, replace } = random.pick(slotsOf(schema, 'root'));
   if (type.name !== undefined && random.chance(0.3)) {
     type.aliases = some(random, [type.name, fullName(type), 'x.Other']);
     if (type.namespace !== '' && random.chance(0.4)) type.namespace = 'moved';
     if (random.chance(0.7)) type.name += 'x';
-  } else if (random.chance(0.15)) holder[key] = newType(random, schema.named, 1);
-  else if (random.chance(0.16)) holder[key] = { type: 'union', branches: [type, newType(random, schema.named, 0)] };
-  else if (type.type === 'record') changeFields(random, schema.named, type);
+  } else if (random.chance(0.15)) replace(newType(random, schema.named, 1));
+  else if (random.chance(0.16)) replace({ type: 'union', branches: [type, newType(random, schema.named, 0)] });
+  else if (type.type === 'record') changeFields(random, schema.named, type.fields!);
   else if (type.type === 'enum') type.symbols = ['Z', ...some(random, SYMBOLS)];
   else if (type.type === 'fixed') type.size = random.below(3);
-  else if (type.type === 'union') type.branches = some(random, type.branches).reverse();
-  else holder[key] = { type: random.pick(PRIMITIVES) };
+  else if (type.type === 'union') type.branches = some(random, type.branches!).reverse();
+  else replace({ type: random.pick(PRIMITIVES) });
 }
 
 /** A default value for the type, which is sometimes invalid; undefined if there is no simple one. */
-function defaultOf(random: SeededRandom, type) {
+function defaultOf(random: SeededRandom, type: AvroType): unknown {
   if (random.chance(0.005)) return raw(random.pick(['null', '"A"', '2147483648', '1.0', '[1]']));
   // Java fails to check an object against a union that has a recursive record.
   const branch = type.branches && random.pick(type.branches.filter((each) => !['map', 'record'].includes(each.type)));
   if (type.type === 'union') return branch && defaultOf(random, branch);
   if (type.type === 'float' || type.type === 'double') return raw(random.pick(DOUBLES));
-  if (type.type === 'record') return type.fields.length === 0 ? {} : undefined;
-  const values = { null: null, boolean: true, int: -1, long: raw('9223372036854775807'), array: [], map: {} };
+  if (type.type === 'record') return type.fields!.length === 0 ? {} : undefined;
+  const values: Record<string, unknown> = {
+    null: null,
+    boolean: true,
+    int: -1,
+    long: raw('9223372036854775807'),
+    array: [],
+    map: {},
+  };
   return type.type in values ? values[type.type] : 'Z';
 }
 
-function toJson(random: SeededRandom, type, namespace: string, defined) {
-  const nested = (each, inner = namespace) => each && toJson(random, each, inner, defined);
-  if (type.type === 'union') return type.branches.map((each) => nested(each));
+function toJson(random: SeededRandom, type: AvroType, namespace: string, defined: Set<AvroType>): unknown {
+  const nested = (each: AvroType | undefined, inner = namespace) => each && toJson(random, each, inner, defined);
+  if (type.type === 'union') return type.branches!.map((each) => nested(each));
   if (type.name === undefined) {
     if (PRIMITIVES.includes(type.type) && type.logicalType === undefined && random.chance(0.8)) return type.type;
     return { ...type, items: nested(type.items), values: nested(type.values) };
@@ -136,15 +183,15 @@ function toJson(random: SeededRandom, type, namespace: string, defined) {
   return isDotted ? { ...type, name: fullName(type), namespace: 'ignored', fields } : { ...type, fields };
 }
 
-function toText(random, { root }) {
+function toText(random: SeededRandom, { root }: Schema) {
   const text = JSON.stringify(toJson(random, root, '', new Set()));
-  return text.replace(/\{"raw":("(?:\\.|[^"\\])*")\}/g, (_, quoted) => JSON.parse(quoted));
+  return text.replace(/\{"raw":("(?:\\.|[^"\\])*")\}/g, (_, quoted: string): string => JSON.parse(quoted));
 }
 
 /** Returns the texts of a random schema and of a changed copy, in either role. A few of them are invalid. */
 export function avroPair(seed: number) {
   const random = seededRandom(seed);
-  const named = [];
+  const named: AvroType[] = [];
   const original = {
     named,
     root: random.chance(0.7) ? newNamedType(random, named, 3, 'record') : newType(random, named, 3),

@@ -1,6 +1,6 @@
 // Runs a third-party server or application beside a case.
 import { spawn } from 'node:child_process';
-import { expect, until } from './process.ts';
+import { expect, until, type Condition } from './process.ts';
 
 /** Characters of its output that are retained for a failure report. */
 const OUTPUT_CHARS = 6_000;
@@ -12,19 +12,19 @@ export const JAVA_WARNINGS_ONLY = '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn
  * Starts a program. `name` is for messages.
  * @param env Added to the environment of this process.
  */
-export function startProgram(name: string, [command, ...args]: string[], env: NodeJS.ProcessEnv = {}) {
-  const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, ...env } });
+export function startProgram(name: string, [command, ...args]: readonly string[], env: NodeJS.ProcessEnv = {}) {
+  const child = spawn(command!, args, { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, ...env } });
   let output = '';
   for (const stream of [child.stdout, child.stderr])
     stream.on('data', (chunk) => (output = `${output}${chunk}`.slice(-OUTPUT_CHARS)));
   const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
   return {
-    pid: child.pid as number,
+    pid: child.pid!,
     /** The end of what the program has printed. */
     output: () => `--- ${name}\n${output}`,
     /** Like `until`, but fails at once if the program has ended. */
-    until: (what: string, timeoutMs: number, condition) =>
-      until(what, timeoutMs, () => {
+    until: <Value>(what: string, timeoutMs: number, condition: Condition<Value>) =>
+      until<Value>(what, timeoutMs, () => {
         expect(!hasEnded(), `${name} has ended with ${child.exitCode ?? child.signalCode}`);
         return condition();
       }),
@@ -34,3 +34,5 @@ export function startProgram(name: string, [command, ...args]: string[], env: No
     },
   };
 }
+
+export type Program = ReturnType<typeof startProgram>;

@@ -6,11 +6,8 @@ import { run } from './process.ts';
 export const chromiumPath = async () =>
   process.env.CHROMIUM ?? (await run('sh', ['-c', 'command -v chromium || ! echo not installed >&2'])).stdout.trim();
 
-/**
- * Starts a browser, and closes it when `work` has ended.
- * @template T
- */
-export async function withBrowser(work: (browser: Browser) => Promise<T>) {
+/** Starts a browser, and closes it when `work` has ended. */
+export async function withBrowser<T>(work: (browser: Browser) => Promise<T>) {
   // Playwright takes a second to load, and the runner imports every case.
   const { chromium } = await import('playwright-core');
   const args = ['--disable-gpu', '--disable-lcd-text'];

@@ -1,5 +1,6 @@
 // The kinds of cluster that the same case runs over: `startCluster` for each, which takes the same options.
-import { startCluster } from './cluster.ts';
+import { startCluster, type ClusterOptions } from './cluster.ts';
+import type { Prerequisite } from './prerequisites.ts';
 import { startSecuredCluster } from './secured/secured-cluster.ts';
 import { startShims, startZookeeperMode } from './zookeeper-mode.ts';
 
@@ -7,11 +8,13 @@ export const clusterKinds = {
   quorum: startCluster,
   secured: startSecuredCluster,
   'apache-zookeeper': startZookeeperMode,
-  'milena-zookeeper': (options) => startZookeeperMode({ ...options, startZookeeper: startShims }),
+  'milena-zookeeper': (options?: ClusterOptions) => startZookeeperMode({ ...options, startZookeeper: startShims }),
 };
 
+export type ClusterKind = keyof typeof clusterKinds;
+
 /** The additional prerequisites of each kind of cluster. */
-export const needsOfKind = {
+export const needsOfKind: Record<ClusterKind, readonly Prerequisite[]> = {
   quorum: [],
   secured: ['kcat'],
   'apache-zookeeper': ['zookeeperTools'],
@@ -19,4 +22,4 @@ export const needsOfKind = {
 };
 
 /** `clusterKinds` of a case that runs without security in KRaft mode and in ZooKeeper mode. */
-export const PLAINTEXT_KINDS = ['quorum', 'apache-zookeeper', 'milena-zookeeper'];
+export const PLAINTEXT_KINDS: readonly ClusterKind[] = ['quorum', 'apache-zookeeper', 'milena-zookeeper'];

@@ -1,7 +1,6 @@
 // A cluster of real processes, started with `milena dev --json`, with helpers to kill and restart them.
 import { spawn, type ChildProcess, type ChildProcessByStdio } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import type { Readable } from 'node:stream';
@@ -9,9 +8,33 @@ import { fileURLToPath } from 'node:url';
 import { createInterface } from 'node:readline';
 import type { ProcessRole } from '@milena/model';
 import type { ReadyProcess, ReadyLine } from '../../../apps/milena/src/dev/ready-line.ts';
+import type { CliOutput } from './clients/cli-outputs.ts';
 import { metadataOf } from './clients/kcat.ts';
 import { expect, run, until } from './process.ts';
 import { fetchFrom } from './secured/client-security.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
+
+/** A process of a cluster. `pid` is missing unless `milena dev` started it. A case may change `argv` before a restart. */
+export interface ClusterProcess extends Omit<ReadyProcess, 'pid' | 'argv'> {
+  readonly pid?: number;
+  argv: readonly string[];
+}
+
+/** The addresses and processes of a cluster, as in the ready line. A case may add the processes that it starts. */
+export interface ClusterLayout extends Omit<ReadyLine, 'ready' | 'processes'> {
+  readonly processes: ClusterProcess[];
+}
+
+export interface ClusterParts {
+  dev?: ChildProcess;
+  /** An address that is left out is empty. */
+  ready: Pick<ClusterLayout, 'bootstrap' | 'processes'> & Partial<ClusterLayout>;
+  data: string;
+  readyAfterMs?: number;
+  errors: Buffer[];
+  environment?: NodeJS.ProcessEnv;
+  log?: ((chunk: Buffer) => void) | undefined;
+}
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 /** The command line's bundle. `CLUSTER_BUNDLE` selects that of another build, to compare two versions. */
@@ -21,7 +44,7 @@ export const milena = process.env.CLUSTER_BUNDLE ?? join(root, 'dist', 'apps', '
 const asServices = ['group.initial.rebalance.delay.ms=3000', 'group.disconnected.member.timeout.ms=-1'];
 
 /** Runs the `milena` command line and gives its standard output parsed as JSON. */
-export async function milenaJson(...args: string[]) {
+export async function milenaJson<const Args extends readonly string[]>(...args: Args): Promise<CliOutput<Args>> {
   // The controllers of a secured cluster accept only certificates with a role, not the clients' password.
   const operatorConfig = args.includes('--bootstrap-controller') && process.env.CONFORMANCE_OPERATOR_CONFIG;
   const env = operatorConfig ? { MILENA_COMMAND_CONFIG: operatorConfig } : {};
@@ -43,7 +66,7 @@ export interface ClusterOptions {
   /** The data directory, which `stop` deletes. Default: a new temporary one. */
   data?: string;
   /** Configuration overrides, as `key=value`. */
-  set?: string[];
+  set?: readonly string[];
   env?: NodeJS.ProcessEnv;
   log?: ((chunk: Buffer) => void) | undefined;
   readyWithinMs?: number;
@@ -61,7 +84,7 @@ export async function startCluster({
   registries = 0,
   demo = false,
   secure = false,
-  data = mkdtempSync(join(tmpdir(), 'milena-conformance-')),
+  data = temporaryDirectory('milena-conformance'),
   set = [],
   env = {},
   log,
@@ -76,11 +99,11 @@ export async function startCluster({
   const environment = { ...process.env, ...env };
   const dev = spawn(process.execPath, args, { cwd: root, env: environment, stdio: ['ignore', 'pipe', 'pipe'] });
   const errors: Buffer[] = [];
-  dev.stderr.on('data', (chunk) => {
+  dev.stderr.on('data', (chunk: Buffer) => {
     keep(errors, chunk);
     log?.(chunk);
   });
-  const line = await firstLine(dev, readyWithinMs).catch((error) => {
+  const line = await firstLine(dev, readyWithinMs).catch((error: Error) => {
     dev.kill('SIGKILL');
     throw new Error(`${error.message}\n${Buffer.concat(errors).toString().slice(-4000)}`);
   });
@@ -130,9 +153,9 @@ export const logsOfLatestClusters = () => latestClusters.map((each) => each.logB
  */
 export class Cluster {
   readonly dev: ChildProcess | undefined;
-  readonly ready: ReadyLine;
+  readonly ready: ClusterLayout;
   readonly data: string;
-  readonly readyAfterMs: number | undefined;
+  readyAfterMs: number | undefined;
   readonly errors: Buffer[];
   readonly environment: NodeJS.ProcessEnv;
   readonly log: ((chunk: Buffer) => void) | undefined;
@@ -140,25 +163,9 @@ export class Cluster {
   readonly #restarted = new Map<number, ChildProcess>();
   logBeforeStop: string | undefined;
 
-  constructor({
-    dev,
-    ready,
-    data,
-    readyAfterMs,
-    errors,
-    environment = process.env,
-    log,
-  }: {
-    dev?: ChildProcess;
-    ready: ReadyLine;
-    data: string;
-    readyAfterMs?: number;
-    errors: Buffer[];
-    environment?: NodeJS.ProcessEnv;
-    log?: ((chunk: Buffer) => void) | undefined;
-  }) {
+  constructor({ dev, ready, data, readyAfterMs, errors, environment = process.env, log }: ClusterParts) {
     this.dev = dev;
-    this.ready = ready;
+    this.ready = { admin: '', http: '', zookeeper: '', registry: '', ...ready };
     this.data = data;
     this.readyAfterMs = readyAfterMs;
     this.errors = errors;
@@ -185,13 +192,15 @@ export class Cluster {
     return this.ready.processes.filter((each) => each.role === role).map((each) => each.id);
   }
 
-  /** Address of a process's listener, `host:port`. */
+  /** Address of a process's listener, `host:port`. Throws if the process has no such listener. */
   listener(role: ProcessRole, id: number, name: string) {
-    return this.process(role, id).listeners[name]!;
+    const address = this.process(role, id).listeners[name];
+    expect(address !== undefined, `${role} ${id} has no listener ${name}`);
+    return address;
   }
 
   pid(role: ProcessRole, id: number) {
-    return this.#restarted.get(id)?.pid ?? this.process(role, id).pid;
+    return this.#restarted.get(id)?.pid ?? this.process(role, id).pid!;
   }
 
   signal(role: ProcessRole, id: number, signal: NodeJS.Signals) {
@@ -229,7 +238,7 @@ export class Cluster {
       stdio: ['ignore', 'ignore', 'pipe'],
       env: this.environment,
     });
-    child.stderr.on('data', (chunk) => {
+    child.stderr.on('data', (chunk: Buffer) => {
       keep(this.errors, chunk);
       this.log?.(chunk);
     });
@@ -295,7 +304,7 @@ export class Cluster {
   async inEveryIsr(topic: string, brokerId: number, timeoutMs: number) {
     const started = performance.now();
     // A killed broker is listed in its ISRs until it is fenced, which its next process waits for.
-    if (this.monitor('broker', brokerId) !== undefined) await this.isReady('broker', brokerId, timeoutMs);
+    if ('monitor' in this.process('broker', brokerId).listeners) await this.isReady('broker', brokerId, timeoutMs);
     await until(`broker ${brokerId} in every ISR of ${topic}`, timeoutMs, async () => {
       expect(this.isAlive('broker', brokerId), `broker ${brokerId} has ended: it cannot come into the ISR of ${topic}`);
       const metadata = await metadataOf(this.bootstrap, topic).catch(() => undefined);
@@ -317,7 +326,7 @@ export class Cluster {
   /** The last lines the processes wrote, for a failure's report. */
   recentLog() {
     const lines = Buffer.concat(this.errors).toString().split('\n');
-    const byMessage = Map.groupBy(lines.keys(), (at) => /"msg":.*/.exec(lines[at])?.[0] ?? at);
+    const byMessage = Map.groupBy(lines.keys(), (at) => /"msg":.*/.exec(lines[at]!)?.[0] ?? at);
     const shown = new Set([...byMessage.values()].flatMap((places) => places.slice(-REPEATS_SHOWN)));
     return lines
       .filter((_, at) => shown.has(at))

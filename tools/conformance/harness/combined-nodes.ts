@@ -1,11 +1,28 @@
 // Nodes with several roles, each one `milena server` process, started from files as an operator writes them.
-import { mkdirSync, mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProcessRole } from '@milena/model';
 import { Cluster, milena, root } from './cluster.ts';
 import { run, withDetails } from './process.ts';
-import { amended, reservePort, writeProperties } from './properties.ts';
+import { amended, reservePort, writeProperties, type Overrides, type Properties } from './properties.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
+
+type CombinedRole = keyof typeof listenersOf;
+
+interface CombinedNode {
+  id: number;
+  roles: readonly CombinedRole[];
+  listeners: Record<string, string>;
+  config: string;
+}
+
+export interface CombinedNodesOptions {
+  count?: number;
+  roles?: readonly CombinedRole[];
+  set?: Overrides;
+  startedBy?: readonly string[];
+  command?: readonly string[];
+}
 
 const host = '127.0.0.1';
 const listenersOf = {
@@ -15,14 +32,15 @@ const listenersOf = {
 };
 
 /** A broker's listener settings other than `listeners`. */
-const brokerKeys = (advertised: string) => ({
-  'advertised.listeners': advertised,
-  'inter.broker.listener.name': 'INTERNAL',
-  'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT',
-});
+const brokerKeys = (advertised: string) =>
+  ({
+    'advertised.listeners': advertised,
+    'inter.broker.listener.name': 'INTERNAL',
+    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT',
+  }) satisfies Properties;
 
 /** The configuration of a node, without overrides. */
-function propertiesOf({ id, roles, listeners, config }, voters: string) {
+function propertiesOf({ id, roles, listeners, config }: CombinedNode, voters: string): Record<string, string> {
   const text = (names: string[]) => names.map((name) => `${name}://${listeners[name]}`).join(',');
   return {
     'process.roles': roles.join(','),
@@ -34,7 +52,7 @@ function propertiesOf({ id, roles, listeners, config }, voters: string) {
     ...(roles.includes('broker') ? brokerKeys(text(listenersOf.broker)) : {}),
     ...(roles.includes('zookeeper') ? { 'zookeeper.listeners': text(listenersOf.zookeeper) } : {}),
     'log.dirs': join(config, '..', 'data'),
-  };
+  } satisfies Properties;
 }
 
 /**
@@ -46,23 +64,24 @@ export async function startCombinedNodes({
   count = 3,
   roles = ['broker', 'controller'],
   set = {},
-  startedBy = [] as string[],
+  startedBy = [],
   command = [process.execPath, milena],
-} = {}) {
+}: CombinedNodesOptions = {}) {
   const isBroker = roles.includes('broker');
-  const data = mkdtempSync(join(tmpdir(), 'milena-combined-'));
-  const rolesOfNodes = [...Array(count).fill(roles), ...(roles.includes('controller') ? [] : [['controller']])];
-  const nodes = [];
+  const data = temporaryDirectory('milena-combined');
+  const rolesOfNodes = Array<readonly CombinedRole[]>(count).fill(roles);
+  if (!roles.includes('controller')) rolesOfNodes.push(['controller']);
+  const nodes: CombinedNode[] = [];
   for (const [index, itsRoles] of rolesOfNodes.entries()) {
     const id = index + 1;
-    const listeners = {};
+    const listeners: Record<string, string> = {};
     for (const name of [...itsRoles.flatMap((role) => listenersOf[role]), 'monitor'])
       listeners[name] = `${host}:${await reservePort()}`;
     nodes.push({ id, roles: itsRoles, listeners, config: join(data, `node-${id}`, 'server.properties') });
   }
-  const withRole = (role: ProcessRole) => nodes.filter((node) => node.roles.includes(role));
+  const withRole = (role: CombinedRole) => nodes.filter((node) => node.roles.includes(role));
   const voters = withRole('controller').map(({ id, listeners }) => `${id}@${listeners.CONTROLLER}`);
-  const storage = (...args: string[]) => run(command[0], [...command.slice(1), 'storage', ...args]);
+  const storage = (...args: string[]) => run(command[0]!, [...command.slice(1), 'storage', ...args]);
   const { stdout: clusterId } = await storage('random-uuid');
   for (const node of nodes) {
     mkdirSync(join(node.config, '..'));
@@ -75,8 +94,8 @@ export async function startCombinedNodes({
   });
   const bootstrap = withRole('broker').map(({ listeners }) => listeners.PLAINTEXT);
   const cluster = new Cluster({ ready: { bootstrap: bootstrap.join(','), processes }, data, errors: [] });
-  for (const node of nodes) cluster.restart(node.roles[0], node.id);
-  const isUp = () => (isBroker ? cluster.seesBrokers(count, 60_000) : untilReady(cluster, roles[0]));
+  for (const node of nodes) cluster.restart(node.roles[0]!, node.id);
+  const isUp = () => (isBroker ? cluster.seesBrokers(count, 60_000) : untilReady(cluster, roles[0]!));
   await isUp().catch(async (error) => {
     const log = cluster.recentLog();
     await cluster.stop();
@@ -85,6 +104,6 @@ export async function startCombinedNodes({
   return cluster;
 }
 
-async function untilReady(cluster: Cluster, role) {
+async function untilReady(cluster: Cluster, role: ProcessRole) {
   for (const id of cluster.ids(role)) await cluster.isReady(role, id, 60_000);
 }

@@ -8,7 +8,7 @@ export const CONFLUENT_CLIENT = '@confluentinc/kafka-javascript';
 export const confluentBindingPackages = { client: `${CONFLUENT_CLIENT}@1.11.1`, librdkafka: 'librdkafka=2.14.1' };
 
 /** Installs and compiles the client in `into`. The result loads librdkafka only after `into` is renamed to `final`. */
-export async function buildConfluentBinding(into, final: string) {
+export async function buildConfluentBinding(into: string, final: string) {
   const { client, librdkafka } = confluentBindingPackages;
   await installCondaPackages(join(into, 'conda'), [librdkafka]);
   await run('npm', ['install', '--prefix', into, '--ignore-scripts', client], { timeoutMs: 300_000 });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { run } from './process.ts';
 
 /** Unpacks the packages, in the versions of the machine's release and without their dependencies, into a directory. */
-export async function unpackDebianPackages(into, names: string[]) {
+export async function unpackDebianPackages(into: string, names: string[]) {
   const download = () => run('apt-get', ['download', ...names], { cwd: into, timeoutMs: 300_000 });
   await download().catch(async () => {
     await run('apt-get', ['update', '-qq'], { timeoutMs: 300_000 });

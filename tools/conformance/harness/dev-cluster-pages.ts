@@ -1,12 +1,12 @@
 // Runs pages of the manual that start a development cluster and then use it from a second terminal.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { delimiter, dirname } from 'node:path';
+import type { ReadyLine } from '../../../apps/milena/src/dev/ready-line.ts';
 import { root } from './cluster.ts';
 import { readSteps } from './page-commands.ts';
 import { expect, run, until } from './process.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
 
 const PAGE_TIMEOUT_MS = 45_000;
 const END_OF_STEP = '--- end of step ---';
@@ -17,8 +17,12 @@ const PATH = `${dirname(process.execPath)}${delimiter}${process.env.PATH}`;
  * Runs a page's `npm start` command, and calls `use` with the addresses of the cluster. The cluster gets free ports and a
  * temporary data directory, because other cases or a developer's own cluster may be using the default ones.
  */
-async function withDevCluster(command, env, use) {
-  const data = mkdtempSync(join(tmpdir(), 'milena-page-'));
+async function withDevCluster<Result>(
+  command: string,
+  env: NodeJS.ProcessEnv,
+  use: (ready: ReadyLine) => Promise<Result>,
+) {
+  const data = temporaryDirectory('milena-page');
   const separator = command.includes(' -- ') ? '' : '--';
   const child = spawn('bash', ['-c', `${command.trim()} ${separator} --any-port --json --data "$1"`, 'bash', data], {
     cwd: root,
@@ -45,7 +49,7 @@ async function withDevCluster(command, env, use) {
 }
 
 /** Points commands at the cluster of this case instead of the default ports. Nothing else in them changes. */
-function redirect(commands, { bootstrap, http }) {
+function redirect(commands: string, { bootstrap, http }: ReadyLine) {
   return commands.replaceAll('127.0.0.1:9092', bootstrap).replaceAll('127.0.0.1:8080', http);
 }
 
@@ -58,7 +62,7 @@ export async function runOnDevCluster(pages: string[]) {
   const [start, ...steps] = pages.flatMap(readSteps);
   const env = { PATH, MILENA_COMMAND_CONFIG: undefined, npm_config_update_notifier: 'false', no_proxy: '127.0.0.1' };
   const timeoutMs = pages.length * PAGE_TIMEOUT_MS;
-  const { stdout } = await withDevCluster(start.commands, env, (addresses) => {
+  const { stdout } = await withDevCluster(start!.commands, env, (addresses) => {
     const script = steps.map(({ commands }) => `${redirect(commands, addresses)}printf %s '${END_OF_STEP}'\n`).join('');
     return run('bash', ['-euo', 'pipefail', '-c', script], { cwd: root, env, timeoutMs });
   });

@@ -1,7 +1,6 @@
 // A Docker engine with Compose: the machine's, or else a new one in namespaces of its own. It needs no image registry.
 // A case that uses this module lists 'docker' in its `needs`, and 'baseImage' if it builds images.
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { version } from '../../release/archives.ts';
 import { buildArchives } from './archives.ts';
@@ -10,6 +9,10 @@ import { machineHasEngine } from './docker/install.ts';
 import { startInNamespaces } from './namespaces/namespaces.ts';
 import { baseImage, dockerCompose, dockerEngineDirectory } from './prerequisites.ts';
 import { expect, run, type RunOptions } from './process.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
+
+/** The clients of a running Docker engine. */
+export type DockerEngine = ReturnType<typeof clientsOf> & { stop: () => Promise<void> };
 
 const SLOW = { timeoutMs: 600_000 };
 
@@ -26,8 +29,7 @@ function clientsOf({ launcher, env }: { launcher: string[]; env: NodeJS.ProcessE
     const [program = command, ...rest] = [...launcher, command, ...args];
     return run(program, rest, { ...options, env: { ...env, ...options?.env } });
   };
-  const docker: (args: string[], options?: RunOptions) => ReturnType<typeof run> = (args, options) =>
-    inside('docker', args, options);
+  const docker = (args: readonly string[], options?: RunOptions) => inside('docker', args, options);
 
   async function loadBaseImage(variant: Parameters<typeof baseImage>[0] = 'minimal') {
     const image = `milena-conformance-base:${variant}`;
@@ -36,20 +38,16 @@ function clientsOf({ launcher, env }: { launcher: string[]; env: NodeJS.ProcessE
   }
 
   async function buildImages(names: string[]) {
-    const context = mkdtempSync(join(tmpdir(), 'milena-context-'));
+    const context = temporaryDirectory('milena-context');
     const serviceOf = (name: string) => (name === 'dev' ? 'cli' : name);
-    try {
-      const base = await loadBaseImage();
-      cpSync(join(root, 'docker'), join(context, 'docker'), { recursive: true });
-      await buildArchives(join(context, 'archives'), { services: [...new Set(names.map(serviceOf))] });
-      for (const name of names) {
-        const values = [`APP=${serviceOf(name)}`, `VERSION=${version}`, `BASE=${base}`, `BUILDER=${base}`];
-        const args = [...(name === 'dev' ? ['--target', 'dev'] : []), ...values.flatMap((v) => ['--build-arg', v])];
-        const options = { ...SLOW, input: dockerfileForPrebuiltArchives(), env: { DOCKER_BUILDKIT: '1' } };
-        await docker(['build', '--file', '-', '--tag', `milena-${name}`, ...args, context], options);
-      }
-    } finally {
-      rmSync(context, { recursive: true, force: true });
+    const base = await loadBaseImage();
+    cpSync(join(root, 'docker'), join(context, 'docker'), { recursive: true });
+    await buildArchives(join(context, 'archives'), { services: [...new Set(names.map(serviceOf))] });
+    for (const name of names) {
+      const values = [`APP=${serviceOf(name)}`, `VERSION=${version}`, `BASE=${base}`, `BUILDER=${base}`];
+      const args = [...(name === 'dev' ? ['--target', 'dev'] : []), ...values.flatMap((v) => ['--build-arg', v])];
+      const options = { ...SLOW, input: dockerfileForPrebuiltArchives(), env: { DOCKER_BUILDKIT: '1' } };
+      await docker(['build', '--file', '-', '--tag', `milena-${name}`, ...args, context], options);
     }
   }
 
@@ -61,8 +59,8 @@ function clientsOf({ launcher, env }: { launcher: string[]; env: NodeJS.ProcessE
     /** Like `run`, with `launcher` and `env`. */
     run: inside,
     docker,
-    /** @type {typeof docker} */
-    compose: (args: string[], options) => inside(dockerCompose(), args, options),
+
+    compose: (args: readonly string[], options?: RunOptions) => inside(dockerCompose(), args, options),
     /** Loads a Debian 12 and returns the name of the image. The variant `systemd` needs 'systemdImage'. */
     loadBaseImage,
     /** Builds `milena-<name>` from docker/Dockerfile and this checkout, for each name: a service, `cli` or `dev`. */
@@ -75,11 +73,7 @@ function clientsOf({ launcher, env }: { launcher: string[]; env: NodeJS.ProcessE
  * when this process ends, or after `lifetimeMs`. The machine's engine retains everything, so a case removes the
  * containers, networks and volumes that it has created.
  */
-export async function startDocker({
-  lifetimeMs,
-}: {
-  lifetimeMs: number;
-}): Promise<ReturnType<typeof clientsOf> & { stop: () => Promise<void> }> {
+export async function startDocker({ lifetimeMs }: { lifetimeMs: number }): Promise<DockerEngine> {
   if (machineHasEngine()) return { ...clientsOf({ launcher: [], env: {} }), stop: async () => {} };
   const path = ['bin', 'sbin'].map((name) => join(dockerEngineDirectory(), 'usr', name));
   const script = join(import.meta.dirname, 'docker', 'engine.sh');

@@ -1,12 +1,22 @@
 // Measures how long a request holds the event loop of each process of a cluster. The measure is the CPU time of the main
 // thread between two turns of the event loop, so other processes that compete for the CPU do not add to it.
-import { mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { Cluster } from './cluster.ts';
 import { median } from './process.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
+
+/** What `measure` of a stall meter takes. */
+export interface MeasuredRequest<Prepared = undefined> {
+  send(prepared: Prepared, attempt: number): unknown;
+  prepare?(attempt: number): Prepared | Promise<Prepared>;
+  tries?: number;
+  limitMs?: number;
+}
+
+export type StallMeter = ReturnType<typeof createStallMeter>;
 
 /** The most CPU time for which one request may hold an event loop. */
 export const stallLimitMs = 100;
@@ -18,7 +28,7 @@ const referenceMs = 40;
 export function slowdown() {
   const timesMs = Array.from({ length: 5 }, () => {
     const before = process.threadCpuUsage();
-    const objects = new Map();
+    const objects = new Map<string, object>();
     for (let index = 0; index < 100_000; index++) objects.set(`/${index}`, { index });
     const { user, system } = process.threadCpuUsage(before);
     return (user + system) / 1000;
@@ -30,7 +40,7 @@ export function slowdown() {
  * Creates a stall meter. Pass its `env` to `startCluster`, and call `close` after the cluster has stopped.
  */
 export function createStallMeter() {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-stalls-'));
+  const directory = temporaryDirectory('milena-stalls');
   const probe = new URL('event-loop-probe.ts', import.meta.url);
   probe.searchParams.set('directory', directory);
 
@@ -56,25 +66,15 @@ export function createStallMeter() {
      * JIT compilation only add time, so a stall above `limitMs` is measured again, and the best of `tries` counts.
      * `prepare` runs before each try and is not measured; `send` receives its result and the number of the try.
      */
-    async measure(
+    async measure<Prepared = undefined>(
       cluster: Cluster,
-      {
-        send,
-        prepare,
-        tries = 4,
-        limitMs = stallLimitMs,
-      }: {
-        send: (prepared: any, attempt: number) => unknown;
-        prepare?: (attempt: number) => unknown;
-        tries?: number;
-        limitMs?: number;
-      },
+      { send, prepare, tries = 4, limitMs = stallLimitMs }: MeasuredRequest<Prepared>,
     ): Promise<{ stallMs: number; role: string }> {
       let best = { stallMs: Infinity, role: '' };
       for (let attempt = 0; attempt < tries && best.stallMs > limitMs; attempt++) {
         const prepared = await prepare?.(attempt);
         await takeLongest(cluster);
-        await send(prepared, attempt);
+        await send(prepared!, attempt);
         const longest = await takeLongest(cluster);
         if (longest.stallMs < best.stallMs) best = longest;
       }

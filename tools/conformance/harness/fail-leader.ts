@@ -1,5 +1,6 @@
 // Kills or pauses a partition leader under load, and measures the failover.
 import { metadataOf } from './clients/kcat.ts';
+import type { Load } from './clients/load.ts';
 import { milenaJson, type Cluster } from './cluster.ts';
 import { untilFullIsr } from './hung-brokers.ts';
 import { until } from './process.ts';
@@ -20,11 +21,14 @@ export const electPreferredLeaders = (bootstrap: string) =>
  * afterwards. Returns the milliseconds until another broker reports a new leader for that partition, and until `load`
  * has the acknowledgement of a record that it sent to the partition after the signal.
  */
-export async function failLeader(cluster: Cluster, { load, topic, id, signal }) {
-  const other = cluster.ids('broker').find((each) => each !== id);
+export async function failLeader(
+  cluster: Cluster,
+  { load, topic, id, signal }: { load: Pick<Load, 'rows'>; topic: string; id: number; signal: 'SIGKILL' | 'SIGSTOP' },
+) {
+  const other = cluster.ids('broker').find((each) => each !== id)!;
   const address = cluster.listener('broker', other, 'PLAINTEXT');
-  const partitions = async () => (await metadataOf(address, topic)).topics[0].partitions;
-  const { partition } = (await partitions()).find(({ leader }) => leader === id);
+  const partitions = async () => (await metadataOf(address, topic)).topics[0]!.partitions;
+  const { partition } = (await partitions()).find(({ leader }) => leader === id)!;
   cluster.signal('broker', id, signal);
   const failedMs = monotonicMs();
   await until('a new leader', withinMs, async () => (await partitions()).every(({ leader }) => leader !== id));

@@ -6,7 +6,7 @@ import { capture } from './process.ts';
 const partitionFile = /-\d+\/\d{20}\.(log|index|timeindex)$/;
 
 /** Resident memory in MiB and number of open descriptors of a process, files of partitions left out. */
-export function footprint(pid) {
+export function footprint(pid: number) {
   const kib = Number(capture(/^VmRSS:\s+(\d+) kB/m, readFileSync(`/proc/${pid}/status`, 'utf8')));
   const directory = `/proc/${pid}/fd`;
   const descriptors = readdirSync(directory).filter((each) => !partitionFile.test(target(`${directory}/${each}`)));
@@ -14,7 +14,7 @@ export function footprint(pid) {
 }
 
 /** Proportional set size (PSS) of a process in MiB: shared pages, mostly program code, count in part. */
-export function shareOfMemory(pid) {
+export function shareOfMemory(pid: number) {
   const kib = Number(capture(/^Pss:\s+(\d+) kB/m, readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8')));
   return kib / 1024;
 }

@@ -1,10 +1,11 @@
+import type * as ReservePort from '../../../libs/adapter/platform-node/src/reserve-port.ts';
 import { loadSource } from '../../generate/load-source.ts';
 import type { Cluster } from './cluster.ts';
 
-const { portProblem } = await loadSource('libs/adapter/platform-node/src/reserve-port.ts');
+const { portProblem }: typeof ReservePort = await loadSource('libs/adapter/platform-node/src/reserve-port.ts');
 
 /** A `broker.port.step` at which the ports of two more brokers are free beside broker `id` of a cluster. */
-export async function freePortStep(cluster: Cluster, id) {
+export async function freePortStep(cluster: Cluster, id: number) {
   const { monitor, ...listeners } = cluster.process('broker', id).listeners;
   const ports = Object.values(listeners).map((address) => Number(address.split(':')[1]));
   for (let step = 100; step < 200; step += 1) {

@@ -1,7 +1,15 @@
 // A terminating reverse proxy that supports only gRPC over HTTP/2, like Envoy or nginx with `grpc_pass`.
 import { once } from 'node:events';
-import { connect as connectHttp2, constants, createServer as createHttp2Server } from 'node:http2';
-import { connect, createServer } from 'node:net';
+import {
+  connect as connectHttp2,
+  constants,
+  createServer as createHttp2Server,
+  type ClientHttp2Session,
+  type IncomingHttpHeaders,
+  type ServerHttp2Session,
+  type ServerHttp2Stream,
+} from 'node:http2';
+import { connect, createServer, type Socket } from 'node:net';
 import { reservePort } from './properties.ts';
 
 /** The source address of the proxies' upstream connections, which distinguishes them from direct connections. */
@@ -11,16 +19,17 @@ const ignore = () => {};
 
 /** What a set of proxies has seen: forwarded calls by method path, and everything that was not gRPC. */
 export const newTraffic = () => ({
-  /** @type {Map<string, number>} */
-  calls: new Map(),
+  calls: new Map<string, number>(),
   nonHttp2Connections: 0,
   nonGrpcRequests: 0,
 });
 
+export type Traffic = ReturnType<typeof newTraffic>;
+
 /** Forwards one call in both directions, with its trailers. If either side breaks, the other side's call fails. */
-function forward(stream, headers, upstream) {
+function forward(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, upstream: ClientHttp2Session) {
   const request = upstream.request(headers);
-  let trailers;
+  let trailers: IncomingHttpHeaders | undefined;
   let cause = 'the upstream stream was reset';
   request.on('error', (error) => (cause = error.message));
   request.on('trailers', (received) => (trailers = received));
@@ -44,10 +53,10 @@ function forward(stream, headers, upstream) {
 }
 
 /** Serves the calls of one client connection over one upstream connection, which is re-created when it has closed. */
-function serveSession(session, target, traffic) {
+function serveSession(session: ServerHttp2Session, target: string, traffic: Traffic) {
   const { hostname: host, port } = new URL(`http://${target}`);
   const createConnection = () => connect({ host, port: Number(port), localAddress: PROXY_SOURCE, noDelay: true });
-  let upstream;
+  let upstream: ClientHttp2Session | undefined;
   session.on('error', ignore).on('close', () => upstream?.destroy());
   session.on('stream', (stream, headers) => {
     stream.on('error', ignore);
@@ -55,7 +64,7 @@ function serveSession(session, target, traffic) {
       traffic.nonGrpcRequests += 1;
       return stream.respond({ ':status': 415 }, { endStream: true });
     }
-    traffic.calls.set(headers[':path'], (traffic.calls.get(headers[':path']) ?? 0) + 1);
+    traffic.calls.set(headers[':path']!, (traffic.calls.get(headers[':path']!) ?? 0) + 1);
     if (upstream === undefined || upstream.closed || upstream.destroyed)
       upstream = connectHttp2(`http://${target}`, { createConnection }).on('error', ignore);
     forward(stream, headers, upstream);
@@ -63,9 +72,9 @@ function serveSession(session, target, traffic) {
 }
 
 /** Starts a proxy to `target` (`host:port`) that counts into `traffic`. It accepts connections while `target` is down. */
-export async function startGrpcProxy(target, traffic) {
+export async function startGrpcProxy(target: string, traffic: Traffic) {
   const http2 = createHttp2Server().on('session', (session) => serveSession(session, target, traffic));
-  const sockets = new Set();
+  const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true }, (socket) => {
     sockets.add(socket);
     socket.on('error', ignore).on('close', () => sockets.delete(socket));

@@ -1,17 +1,19 @@
 // Makes a transaction hang: the only replica of the topic `ledger` loses its commit marker in a crash.
 import { readdirSync, readFileSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
+import type { AdminCall } from './clients/admin-messages.ts';
+import type { Cluster } from './cluster.ts';
 import { run, until } from './process.ts';
 
 /** The bytes of a record batch up to the end of its length field. */
 const lengthEnd = 12;
 
-const produce = (cluster, value: string, ...settings: string[]) =>
+const produce = (cluster: Cluster, value: string, ...settings: string[]) =>
   run('kcat', ['-b', cluster.bootstrap, '-P', '-t', 'ledger', ...settings], { input: `${value}\n` });
 
 /** Leaves a transaction of `checkout-1` hanging at offset 0, and the record `blocked` behind it. Restarts the last broker. */
-export async function hangTransaction({ cluster, call }) {
-  const brokerId = cluster.ids('broker').at(-1);
+export async function hangTransaction({ cluster, call }: { cluster: Cluster; call: AdminCall }) {
+  const brokerId = cluster.ids('broker').at(-1)!;
   await call('TopicService/CreateTopic', {
     topic: { name: 'topics/ledger' },
     assignments: [{ replicaIds: [brokerId] }],
@@ -19,7 +21,7 @@ export async function hangTransaction({ cluster, call }) {
   await produce(cluster, 'hanging', '-X', 'transactional.id=checkout-1');
   await until('the commit to be complete', 30_000, async () => {
     const { transaction } = await call('TransactionService/GetTransaction', { name: 'transactions/checkout-1' });
-    return transaction.state === 'TRANSACTION_STATE_COMPLETE_COMMIT';
+    return transaction!.state === 'TRANSACTION_STATE_COMPLETE_COMMIT';
   });
   await cluster.kill9('broker', brokerId);
   const files = readdirSync(cluster.data, { recursive: true, encoding: 'utf8' });
@@ -32,6 +34,6 @@ export async function hangTransaction({ cluster, call }) {
     const found = await call('TransactionService/FindHangingTransactions', { minIdleDuration: '0s' }).catch(
       () => undefined,
     );
-    return found?.transactions.length === 1;
+    return found?.transactions!.length === 1;
   });
 }

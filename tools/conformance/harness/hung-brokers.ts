@@ -9,7 +9,7 @@ import { expect, run, until } from './process.ts';
 const withinMs = 60_000;
 const HEARTBEAT_INTERVAL_MS = 500;
 
-const partitionsOf = async (address: string, topic: string) => (await metadataOf(address, topic)).topics[0].partitions;
+const partitionsOf = async (address: string, topic: string) => (await metadataOf(address, topic)).topics[0]!.partitions;
 
 /** Waits until every partition of `topic` has all its replicas in the ISR. */
 export const untilFullIsr = (address: string, topic: string) =>
@@ -23,14 +23,24 @@ export const untilFullIsr = (address: string, topic: string) =>
  * the milliseconds until another broker reports new leaders, and until a write with acks=all to a partition that the
  * paused broker follows is acknowledged.
  */
-export async function hangBroker({ bootstrap, topic, id, pid }) {
+export async function hangBroker({
+  bootstrap,
+  topic,
+  id,
+  pid,
+}: {
+  bootstrap: string;
+  topic: string;
+  id: number;
+  pid: number;
+}) {
   const { brokers, topics } = await metadataOf(bootstrap, topic);
-  const followed = topics[0].partitions.find(({ leader }) => leader !== id);
+  const followed = topics[0]!.partitions.find(({ leader }) => leader !== id)!;
   expect(
-    topics[0].partitions.some(({ leader }) => leader === id),
+    topics[0]!.partitions.some(({ leader }) => leader === id),
     `broker ${id} leads no partition of ${topic}`,
   );
-  const { name: address } = brokers.find((broker) => broker.id === followed.leader);
+  const { name: address } = brokers.find((broker) => broker.id === followed.leader)!;
   const hasNewLeaders = async () =>
     (await partitionsOf(address, topic)).every(({ leader }) => ![id, -1].includes(leader));
   const write = ['-b', address, '-P', '-t', topic, '-p', `${followed.partition}`, '-X', 'acks=all'];
@@ -62,7 +72,7 @@ export async function fencingMetrics(cluster: Cluster) {
   const pages = await Promise.all(
     cluster.ids('controller').map((id) => monitorPage(cluster.monitor('controller', id), '/metrics')),
   );
-  const values = (name: string, labels) =>
+  const values = (name: string, labels?: Record<string, string>) =>
     pages.map(({ text }) => {
       const value = valueOf(text, name, labels);
       expect(value !== undefined, `a controller lacks the metric ${name}`);

@@ -14,7 +14,7 @@ export function buildahIn(work: string) {
   // A private store, so that concurrent builds do not meet. vfs works on any file system.
   const store = ['--root', join(work, 'store'), '--runroot', join(work, 'run'), '--storage-driver', 'vfs'];
   const env = { BUILDAH_ISOLATION: 'chroot' };
-  return async (...args) =>
+  return async (...args: string[]) =>
     (await run('buildah', [...store, ...args], { cwd: root, env, timeoutMs: 600_000 })).stdout.trim();
 }
 
@@ -35,7 +35,7 @@ export async function buildImages(
     const base = await buildah('from', 'scratch');
     await buildah('add', '--quiet', base, baseImage(), '/');
     await buildah('commit', '--quiet', '--rm', base, 'localhost/base');
-    const images = [];
+    const images: [string, { image: string; file: string }][] = [];
     for (const service of services) {
       const image = `localhost/milena-${service}:${tag}`;
       const file = join(directory, `milena-${service}.tar`);

@@ -4,6 +4,11 @@ import { once } from 'node:events';
 import { expect, until, withDetails } from './process.ts';
 import { reservePort } from './properties.ts';
 
+interface Health {
+  status: { schema_registry_ready: boolean };
+  karapace_version: string;
+}
+
 /**
  * Starts the command in `CONFORMANCE_KARAPACE` on a topic of a plaintext cluster. It logs only warnings, because its
  * default is a line for each request and each record.
@@ -23,7 +28,7 @@ export async function startKarapace({ bootstrap, topic }: { bootstrap: string; t
     KARAPACE_LOG_LEVEL: 'WARNING',
     KARAPACE_WAITING_TIME_BEFORE_ACTING_AS_MASTER_MS: '100',
   };
-  const child = spawn(command, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(command!, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
   let log = '';
   for (const stream of [child.stdout, child.stderr])
     stream.on('data', (chunk) => (log = `${log}${chunk}`.slice(-4000)));
@@ -35,24 +40,24 @@ export async function startKarapace({ bootstrap, topic }: { bootstrap: string; t
     await exited;
   };
   /** Polls a path until its JSON body satisfies `isDone`. Stops Karapace if that fails. */
-  const waitFor = (path: string, isDone) =>
-    until(`Karapace's ${path}`, 180_000, async () => {
+  const waitFor = <Body>(path: string, isDone: (body: Body) => boolean) =>
+    until<Body>(`Karapace's ${path}`, 180_000, async () => {
       expect(child.exitCode === null, `Karapace exited with code ${child.exitCode}`);
       const response = await fetch(`${url}${path}`).catch(() => undefined);
       const text = await response?.text();
-      const body = response?.ok === true && JSON.parse(text ?? '');
+      const body: Body | false = response?.ok === true && JSON.parse(text ?? '');
       return body !== false && isDone(body) && body;
     }).catch(async (error) => {
       await stop();
       throw withDetails(error, log);
     });
-  const health = await waitFor('/_health', ({ status }) => status.schema_registry_ready);
+  const health = await waitFor<Health>('/_health', ({ status }) => status.schema_registry_ready);
   return {
     url,
     pid: Number(child.pid),
     version: health.karapace_version,
     stop,
     /** Resolves when Karapace has elected itself and accepts writes. */
-    isWritable: () => waitFor('/master_available', (body) => body.master_available),
+    isWritable: () => waitFor<{ master_available: boolean }>('/master_available', (body) => body.master_available),
   };
 }

@@ -1,5 +1,6 @@
 // Kills the nodes of a cluster while an application works.
 import { setTimeout as delay } from 'node:timers/promises';
+import type { ProcessRole } from '@milena/model';
 import type { Cluster } from './cluster.ts';
 
 /** How long each write lasts. The kill comes in the middle of it, so that requests are in flight. */
@@ -15,7 +16,7 @@ export async function killInTurn(
   { topic, write, isCaughtUp }: { topic: string; write: () => Promise<unknown>; isCaughtUp: () => Promise<unknown> },
 ) {
   for (const [index, broker] of cluster.ids('broker').entries()) {
-    const victims = [{ role: 'broker', id: broker }];
+    const victims: { role: ProcessRole; id: number }[] = [{ role: 'broker', id: broker }];
     if (index === 0) victims.push({ role: 'controller', id: await cluster.activeController(60_000) });
     const kill = () => Promise.all(victims.map(({ role, id }) => cluster.kill9(role, id)));
     await Promise.all([write(), delay(WRITE_MS / 2).then(kill)]);

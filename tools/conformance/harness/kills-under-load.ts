@@ -13,9 +13,9 @@ const rejoinWithinMs = 30_000;
 /** Broker that leads most partitions of the topic. */
 async function busiestBroker(cluster: Cluster) {
   const metadata = await metadataOf(cluster.bootstrap, topic);
-  const led = new Map();
-  for (const { leader } of metadata.topics[0].partitions) led.set(leader, (led.get(leader) ?? 0) + 1);
-  return [...led].filter(([id]) => id >= 0).sort((left, right) => right[1] - left[1])[0][0];
+  const led = new Map<number, number>();
+  for (const { leader } of metadata.topics[0]!.partitions) led.set(leader, (led.get(leader) ?? 0) + 1);
+  return [...led].filter(([id]) => id >= 0).sort((left, right) => right[1] - left[1])[0]![0];
 }
 
 /** Kills the busiest broker and then the active controller, `rounds` times; nothing may be lost, repeated or reordered. */

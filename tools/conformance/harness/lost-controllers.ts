@@ -11,7 +11,7 @@ import { fetchFrom } from './secured/client-security.ts';
 /** Generous, because several processes start at once. */
 export const WAIT_MS = 60_000;
 
-const directoryOf = (cluster: Cluster, id: number) => readProperties(configOf(cluster, id))['log.dirs'];
+const directoryOf = (cluster: Cluster, id: number) => readProperties(configOf(cluster, id))['log.dirs']!;
 
 /** Kills the controllers, and deletes their log directories. */
 export async function eraseControllers(cluster: Cluster) {

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { milena, root } from './cluster.ts';
-import { expect, run } from './process.ts';
+import { expect, run, type RunOptions } from './process.ts';
 
 /** Returns the text of a page of `docs`. */
 export const readPage = (page: string) => readFileSync(join(root, 'docs', page), 'utf8');
@@ -10,24 +10,24 @@ export const readPage = (page: string) => readFileSync(join(root, 'docs', page),
 /** Returns the contents of the code blocks in `language` on a page of `docs`. */
 export function codeBlocks(page: string, language: string) {
   const text = readPage(page);
-  return [...text.matchAll(new RegExp(`\`\`\`${language}\\n([^\`]*)\`\`\``, 'g'))].map(([, block]) => block.trim());
+  return [...text.matchAll(new RegExp(`\`\`\`${language}\\n([^\`]*)\`\`\``, 'g'))].map(([, block]) => block!.trim());
 }
 
 /** Returns the `sh` blocks of a page. `expected` is the `text` block that directly follows one, if any. */
 export function readSteps(page: string) {
   const blocks = readPage(page).matchAll(/^```sh\n(.*?)^```\n(?:\n```text\n(.*?)^```$)?/gms);
-  return [...blocks].map(([, commands, expected]) => ({ commands, expected }));
+  return [...blocks].map(([, commands, expected]) => ({ commands: commands!, expected }));
 }
 
 /** Returns the lines of the code blocks in `language` on a page, block by block, with example values replaced. */
-export function pageLines(page: string, language: string, values) {
+export function pageLines(page: string, language: string, values: Readonly<Record<string, string>>) {
   const replaced = (block: string) =>
     Object.entries(values).reduce((text, [from, to]) => text.replaceAll(from, to), block);
   return codeBlocks(page, language).map((block) => replaced(block).split(/\s*\n\s*/));
 }
 
 /** Returns the arguments of each `milena` command in the `sh` blocks of a page, with example values replaced. */
-export function pageCommands(page: string, values) {
+export function pageCommands(page: string, values: Readonly<Record<string, string>>) {
   const lines = pageLines(page, 'sh', values).flat();
   return lines.filter((line) => line.startsWith('milena ')).map((line) => line.split(' ').slice(1));
 }
@@ -69,7 +69,11 @@ export function pageRunner(
 }
 
 /** Runs `milena` with JSON output, and expects an exit code. `json` is undefined if the command printed nothing. */
-export async function milenaExits(code: number, args, options = {}) {
+export async function milenaExits<Output = unknown>(
+  code: number,
+  args: readonly string[],
+  options: RunOptions = {},
+): Promise<{ json: Output; stderr: string }> {
   const result = await run(process.execPath, [milena, ...args, '-o', 'json'], { ...options, anyExit: true });
   const printed = `${result.stdout.slice(0, 3_000)}\n${result.stderr}`;
   expect(result.code === code, `milena ${args.join(' ')} exited with ${result.code}, not ${code}\n${printed}`);

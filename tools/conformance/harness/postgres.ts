@@ -1,11 +1,11 @@
 // PostgreSQL from conda-forge, for the applications that need a database.
-import { chownSync, mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chownSync } from 'node:fs';
 import { join } from 'node:path';
 import { startProgram } from './background-program.ts';
 import { postgresPrograms } from './prerequisites.ts';
 import { run, withDetails } from './process.ts';
 import { reservePort } from './properties.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
 
 const NOBODY = 65_534;
 const isRoot = process.getuid?.() === 0;
@@ -29,9 +29,9 @@ export function withoutRoot(argv: string[]) {
   return ['setpriv', ...user, ...reader, ...argv];
 }
 
-/** Creates a temporary directory in which a command of `withoutRoot` can write. The runner deletes it. */
+/** Creates a temporary directory in which a command of `withoutRoot` can write. */
 export function createPostgresDirectory() {
-  const directory = mkdtempSync(join(tmpdir(), 'postgres-'));
+  const directory = temporaryDirectory('postgres');
   if (isRoot) chownSync(directory, NOBODY, NOBODY);
   return directory;
 }
@@ -45,13 +45,13 @@ export async function psql(port: number, statements: string) {
 }
 
 /** Starts a new server with further `settings`, and resolves when it accepts connections. */
-export async function startPostgres(settings) {
+export async function startPostgres(settings: Readonly<Record<string, string>>) {
   const data = createPostgresDirectory();
   const port = await reservePort();
   const program = (name: string, ...args: string[]) =>
     withoutRoot([join(postgresPrograms(), name), '-D', data, ...args]);
   const [command, ...args] = program('initdb', '--username=postgres', '--no-sync', '--locale=C', '--encoding=UTF8');
-  await run(command, args, { timeoutMs: 120_000 });
+  await run(command!, args, { timeoutMs: 120_000 });
   const all = Object.entries({ ...POSTGRES_SETTINGS, listen_addresses: '127.0.0.1', port, ...settings });
   const server = startProgram('PostgreSQL', program('postgres', ...all.map(([key, value]) => `--${key}=${value}`)));
   await server

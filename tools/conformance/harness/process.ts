@@ -40,8 +40,8 @@ export function run(
     });
     const out: Buffer[] = [];
     const err: Buffer[] = [];
-    child.stdout?.on('data', (chunk) => out.push(chunk));
-    child.stderr?.on('data', (chunk) => err.push(chunk));
+    child.stdout?.on('data', (chunk: Buffer) => out.push(chunk));
+    child.stderr?.on('data', (chunk: Buffer) => err.push(chunk));
     if (onStderrLine !== undefined && child.stderr !== null) createInterface(child.stderr).on('line', onStderrLine);
     const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
     if (input !== undefined && child.stdin !== null) {
@@ -65,7 +65,7 @@ export function run(
 }
 
 /** Returns false or undefined while it does not hold. */
-type Condition<Value> = () => Value | false | undefined | Promise<Value | false | undefined>;
+export type Condition<Value> = () => Value | false | undefined | Promise<Value | false | undefined>;
 
 /** Polls `condition` until it returns something other than false or undefined, and returns that value. */
 export async function until<Value>(what: string, timeoutMs: number, condition: Condition<Value>): Promise<Value> {
@@ -91,7 +91,8 @@ export function expect(condition: unknown, message: string): asserts condition {
  * Returns a copy of `error` with `details` below its message and below its stack trace. Appending to `error.message`
  * does not work: the message of a DOMException is read-only, and the stack of an AssertionError is already formatted.
  */
-export function withDetails({ message, stack, cause }: Error, details: string) {
+export function withDetails(error: unknown, details: string) {
+  const { message, stack, cause } = error instanceof Error ? error : new Error(String(error));
   const detailed = new Error(`${message}\n${details}`, cause === undefined ? {} : { cause });
   return Object.assign(detailed, { stack: `${stack}\n${details}` });
 }

@@ -1,14 +1,31 @@
 // A real Prometheus with the configuration and the alert rules of docker/monitoring.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { root } from './cluster.ts';
 import { prometheusProgram } from './prerequisites.ts';
 import { expect, until } from './process.ts';
 import { reservePort } from './properties.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
+
+/** The `data` of a response of Prometheus' HTTP API, by path. */
+interface ApiData {
+  query: { result: { metric: Record<string, string>; value: [time: number, value: string] }[] };
+  rules: {
+    groups: {
+      rules: {
+        name: string;
+        query: string;
+        health: string;
+        state?: string;
+        lastError?: string;
+        labels: Record<string, string>;
+      }[];
+    }[];
+  };
+}
 
 /** Path of a file in docker/monitoring. */
 export const monitoringFile = (...path: string[]) => join(root, 'docker', 'monitoring', ...path);
@@ -17,9 +34,11 @@ export const monitoringFile = (...path: string[]) => join(root, 'docker', 'monit
  * Starts Prometheus with `jobs` as its `scrape_configs`. `api(path, parameters)` resolves to the `data` of a response
  * of its HTTP API, and throws on an error.
  */
-export async function startPrometheus(jobs) {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-prometheus-'));
-  const shipped = parse(readFileSync(monitoringFile('prometheus', 'prometheus.yaml'), 'utf8'));
+export async function startPrometheus(jobs: readonly object[]) {
+  const directory = temporaryDirectory('milena-prometheus');
+  const shipped: { rule_files: string[] } = parse(
+    readFileSync(monitoringFile('prometheus', 'prometheus.yaml'), 'utf8'),
+  );
   const config = {
     global: { scrape_interval: '2s', evaluation_interval: '2s' },
     rule_files: shipped.rule_files.map((name) => monitoringFile('prometheus', name)),
@@ -38,9 +57,11 @@ export async function startPrometheus(jobs) {
   let log = '';
   server.stderr.on('data', (chunk) => (log = `${log}${chunk}`.slice(-2_000)));
 
-  async function api(path: string, parameters = {}) {
+  async function api<Path extends keyof ApiData>(path: Path, parameters: Record<string, string> = {}) {
     const url = `http://${address}/api/v1/${path}?${new URLSearchParams(parameters)}`;
-    const body = JSON.parse(await (await fetch(url, { signal: AbortSignal.timeout(30_000) })).text());
+    const body: { status: string; error?: string; data: ApiData[Path] } = JSON.parse(
+      await (await fetch(url, { signal: AbortSignal.timeout(30_000) })).text(),
+    );
     expect(body.status === 'success', `${path} ${JSON.stringify(parameters)}: ${body.error}`);
     return body.data;
   }

@@ -1,12 +1,12 @@
 // Runs the commands of the production deployment page on one machine, without root. Each host is a loopback address
 // and a directory `machines/ADDRESS`, into which install.sh installs with --prefix.
-import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SERVICES } from '../../build/services.ts';
 import { root } from './cluster.ts';
 import { codeBlocks } from './page-commands.ts';
 import { expect, run } from './process.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
 
 export const PRODUCTION_PAGE = 'operate/production-deployment.md';
 
@@ -63,7 +63,7 @@ export async function rehearse({
   script: string;
   timeoutMs: number;
 }): Promise<{ cwd: string; output: string }> {
-  const cwd = mkdtempSync(join(tmpdir(), 'milena-rehearsal-'));
+  const cwd = temporaryDirectory('milena-rehearsal');
   await writeArchives(cwd);
   writeFileSync(join(cwd, 'cluster.yaml'), clusterFile);
   const options = { cwd, timeoutMs, anyExit: true };

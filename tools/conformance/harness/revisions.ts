@@ -33,9 +33,19 @@ export async function withExportOf(commit: string, use: (tree: string) => Promis
   }
 }
 
+/**
+ * Returns the path of a script in an exported revision, given that path without its extension. The tools of older
+ * revisions are JavaScript. Throws if the revision has no such script.
+ */
+export function scriptIn(tree: string, name: string) {
+  const script = [`${name}.ts`, `${name}.mjs`].find((path) => existsSync(join(tree, path)));
+  expect(script !== undefined, `the revision has no script ${name}`);
+  return script;
+}
+
 /** Hard-links the installed packages into `tree` if it locks the same ones. Otherwise the tree installs its own. */
 async function shareDependencies(tree: string) {
-  const isSame = (lock) => readFileSync(join(root, lock)).equals(readFileSync(join(tree, lock)));
+  const isSame = (lock: string) => readFileSync(join(root, lock)).equals(readFileSync(join(tree, lock)));
   if (!['package-lock.json', 'tools/runtime/package-lock.json'].every(isSame)) return;
   const installed = ['node_modules', '.runtime'].filter((directory) => existsSync(join(root, directory)));
   // Some file systems cannot link. An incomplete copy is removed, so that the tree installs its own.

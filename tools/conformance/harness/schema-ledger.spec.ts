@@ -1,25 +1,32 @@
 // The ledger accepts a correct registry, and reports each defect that it exists for.
-import { SchemaLedger } from './schema-ledger.ts';
+import { SchemaLedger, type Instance } from './schema-ledger.ts';
+
+interface Stored {
+  subject: string;
+  version: number;
+  id: number;
+  schema: string;
+}
 
 /** A registry in memory, with one defect or none. */
-function fakeRegistry(defect) {
-  const stored = [];
+function fakeRegistry(defect: string | undefined): Instance {
+  const stored: Stored[] = [];
   let highestId = 0;
-  const nameOf = (entry) => JSON.parse(entry.schema).name;
-  function respond(method, path: string, json) {
-    const [, kind, subject, last, version] = path.split('?')[0].split('/');
+  const parse = ({ schema }: { schema: string }): { name: string; aliases?: string[] } => JSON.parse(schema);
+  function respond(method: string, path: string, json?: { schema: string }) {
+    const [, kind, subject, last, version] = path.split('?')[0]!.split('/');
     const versions = stored.filter((each) => each.subject === subject);
     if (kind === 'schemas') return stored.find(({ id }) => id === Number(last) && !(defect === 'loss' && id === 2));
     if (subject === undefined) return stored.map((each) => each.subject);
-    if (method === 'GET' && version !== 'latest') return versions[version - 1];
+    if (method === 'GET' && version !== 'latest') return versions[Number(version) - 1];
     if (method === 'GET') return versions.at(defect === 'stale' ? 0 : -1);
     if (method === 'DELETE' && path.includes('permanent') && defect !== 'undelete')
-      stored.splice(stored.indexOf(versions[0]), 1);
+      stored.splice(stored.indexOf(versions[0]!), 1);
     if (method === 'DELETE') return [1];
-    const isCompatible = versions.length === 0 || JSON.parse(json.schema).aliases?.[0] === nameOf(versions.at(-1));
+    const isCompatible = versions.length === 0 || parse(json!).aliases?.[0] === parse(versions.at(-1)!).name;
     if (!isCompatible && defect !== 'race') return 409;
     highestId = 1 + (defect === 'reuse' ? (stored.at(-1)?.id ?? 0) : highestId);
-    stored.push({ subject, version: versions.length + 1, id: highestId, schema: json.schema });
+    stored.push({ subject, version: versions.length + 1, id: highestId, schema: json!.schema });
     return { id: highestId };
   }
   return async (method, path, json) => {
@@ -36,7 +43,7 @@ it.each([
   ['stale', 'the latest version is 1, although version 2 was acknowledged'],
   ['race', 'S6 and S7 were both accepted after version 0'],
 ])('with the defect %s reports %s', async (defect, violation) => {
-  const violations = [];
+  const violations: string[] = [];
   const ledger = new SchemaLedger((message) => violations.push(message));
   const registry = fakeRegistry(defect);
   for (let round = 0; round < 5; round += 1) await ledger.addSubject(registry, registry);

@@ -1,11 +1,24 @@
 // A client of several schema registry instances that remembers every response, and reports those that contradict it.
 
+interface Entry {
+  name: string;
+  subject: string;
+  state: 'live' | 'deleting' | 'deleted';
+}
+
+/** The fields of the registry's responses that the ledger reads. Each response has some of them. */
+interface Registered {
+  id: number;
+  version: number;
+  schema: string;
+}
+
 /** Sends a request to one instance. Rejects if there is no response. */
 export type Instance = (
   method: string,
   path: string,
-  json?: object,
-) => Promise<{ status: number | undefined; body: any }>;
+  json?: { schema: string },
+) => Promise<{ status: number | undefined; body: unknown }>;
 
 /** The subject to which all writers add versions. */
 const CHAIN = 'app.chain-value';
@@ -13,14 +26,14 @@ const CHAIN = 'app.chain-value';
 const DELETED_EVERY = 4;
 
 /** An Avro record whose name tells it from all others. An alias lets it read the record named `previous`. */
-const schemaOf = (name: string, previous) =>
+const schemaOf = (name: string, previous?: string) =>
   JSON.stringify({ type: 'record', name, ...(previous && { aliases: [previous] }), fields: [] });
 
 export class SchemaLedger {
   /** By id. */
-  #schemas: Map<number, { name: string; subject: string; state: 'live' | 'deleting' | 'deleted' }> = new Map();
+  #schemas = new Map<number, Entry>();
   /** The names of the acknowledged versions of the chain. */
-  #chain: Map<number, string> = new Map();
+  #chain = new Map<number, string>();
   #latestVersion = 0;
   #count = 0;
   #onViolation;
@@ -42,7 +55,7 @@ export class SchemaLedger {
     const number = (this.#count += 1);
     const name = `S${number}`;
     const subject = `app.${name}-value`;
-    const { id } = await call(writer, 'POST', `/subjects/${subject}/versions`, { json: { schema: schemaOf(name) } });
+    const { id } = (await call(writer, 'POST', `/subjects/${subject}/versions`, { json: { schema: schemaOf(name) } }))!;
     const entry = this.#acknowledged(id, name, subject);
     await this.#checkId(reader, id);
     if (this.size % DELETED_EVERY !== 0) return;
@@ -62,7 +75,7 @@ export class SchemaLedger {
     if (version <= acknowledged)
       this.#onViolation(`the latest version is ${version - 1}, although version ${acknowledged} was acknowledged`);
     const name = `S${(this.#count += 1)}`;
-    const previous = latest && JSON.parse(latest.schema).name;
+    const previous = latest && nameIn(latest);
     const json = { schema: schemaOf(name, previous) };
     const added = await call(instance, 'POST', `/subjects/${CHAIN}/versions`, { json, orStatus: 409 });
     if (added === undefined) return;
@@ -77,7 +90,7 @@ export class SchemaLedger {
   async verify(instance: Instance) {
     // Writers may go on meanwhile.
     const deleted = [...this.#schemas.values()].filter(({ state }) => state === 'deleted');
-    const subjects = new Set(await call(instance, 'GET', '/subjects?deleted=true'));
+    const subjects = new Set(await call<string[]>(instance, 'GET', '/subjects?deleted=true'));
     for (const { subject } of deleted)
       if (subjects.has(subject)) this.#onViolation(`the deleted subject ${subject} is back`);
     for (const id of [...this.#schemas.keys()]) await this.#checkId(instance, id);
@@ -87,10 +100,10 @@ export class SchemaLedger {
     }
   }
 
-  #acknowledged(id, name: string, subject: string) {
+  #acknowledged(id: number, name: string, subject: string) {
     const former = this.#schemas.get(id);
     if (former !== undefined) this.#onViolation(`id ${id} was issued for ${former.name} and for ${name}`);
-    const entry: { name: string; subject: string; state: 'live' | 'deleting' | 'deleted' } = {
+    const entry: Entry = {
       name,
       subject,
       state: 'live',
@@ -107,17 +120,22 @@ export class SchemaLedger {
   }
 }
 
-const nameIn = (response) => (response === undefined ? 'missing' : JSON.parse(response.schema).name);
+function nameIn(response: { schema: string } | undefined) {
+  if (response === undefined) return 'missing';
+  const { name }: { name: string } = JSON.parse(response.schema);
+  return name;
+}
 
 /** Returns the body of a successful response, and undefined for `orStatus`. */
-async function call(
+async function call<Body = Registered>(
   instance: Instance,
   method: string,
   path: string,
-  { json, orStatus }: { json?: object; orStatus?: number } = {},
+  { json, orStatus }: { json?: { schema: string }; orStatus?: number } = {},
 ) {
   const { status, body } = await instance(method, path, json);
   if (status === orStatus) return undefined;
   if (status !== 200) throw new Error(`${method} ${path} returned ${status}: ${JSON.stringify(body)}`);
-  return body;
+  // An instance returns the JSON of any endpoint, so only the caller knows its shape.
+  return body as Body;
 }

@@ -13,10 +13,14 @@ export const registryUrls = (cluster: Cluster) =>
  * Returns a function that sends a request to one registry, by default the first, and resolves to the status and the
  * parsed body. It rejects if no response arrives within `timeoutMs`.
  */
-export function registryCalls(cluster: Cluster, id = cluster.ids('registry')[0], timeoutMs = 30_000) {
+export function registryCalls(cluster: Cluster, id = cluster.ids('registry')[0]!, timeoutMs = 30_000) {
   const address = cluster.listener('registry', id, 'HTTP');
-  /** @type {(method: string, path: string, body?: unknown) => Promise<{ status: number, body: any }>} */
-  return async (method, path, body = undefined) => {
+
+  return async <Body = unknown>(
+    method: string,
+    path: string,
+    body?: unknown,
+  ): Promise<{ status: number; body: Body }> => {
     const response = await fetchFrom(address, path, {
       method,
       signal: AbortSignal.timeout(timeoutMs),
@@ -25,6 +29,9 @@ export function registryCalls(cluster: Cluster, id = cluster.ids('registry')[0],
         body: JSON.stringify(body),
       }),
     });
-    return { status: response.status, body: await response.json() };
+    return { status: response.status, body: JSON.parse(await response.text()) };
   };
 }
+
+/** Sends a request to a registry. The type argument is the shape of the response's body. */
+export type RegistryCall = ReturnType<typeof registryCalls>;

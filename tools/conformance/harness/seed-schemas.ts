@@ -3,7 +3,7 @@ import type { Cluster } from './cluster.ts';
 import { run } from './process.ts';
 
 /** The text of an Avro record `Order` with these fields. */
-export const orderSchema = (...fields) => JSON.stringify({ type: 'record', name: 'Order', fields });
+export const orderSchema = (...fields: object[]) => JSON.stringify({ type: 'record', name: 'Order', fields });
 
 /** Appends records, each a pair of key and value as text. An empty value becomes a tombstone. */
 export function appendToSchemasTopic(cluster: Cluster, records: readonly (readonly string[])[]) {

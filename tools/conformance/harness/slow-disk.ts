@@ -42,7 +42,7 @@ export const threadPoolOf = (pid: number) =>
   threadsOf(pid).filter((id) => readFileSync(`/proc/${pid}/task/${id}/comm`, 'utf8').trim() === 'libuv-worker');
 
 /** Moves the threads into a new cgroup, in which they share `bytesPerSecond`. `remove` moves them back. */
-export function limitReads(threadIds, bytesPerSecond: number) {
+export function limitReads(threadIds: readonly string[], bytesPerSecond: number) {
   const home = join(hierarchy, capture(/:blkio:(.*)/, readFileSync('/proc/self/cgroup', 'utf8')));
   const group = mkdtempSync(join(existsSync(home) ? home : hierarchy, 'milena-slow-disk-'));
   const setLimit = (limit: number) => writeFileSync(join(group, limitFile), `${diskNumber()} ${limit}`);
@@ -68,7 +68,7 @@ export async function dropFromPageCache(files: string[]) {
 /** Reads the executable and the shared libraries of a process into the page cache. */
 export function cacheCode(pid: number) {
   const mappings = readFileSync(`/proc/${pid}/maps`, 'utf8').matchAll(/^\S+ r-xp \S+ \S+ \d+ +(\/\S+)$/gm);
-  for (const [, file] of mappings) readFileSync(file);
+  for (const [, file] of mappings) readFileSync(file!);
 }
 
 /** Returns the bytes that a process has read from disks, not from the page cache. */
@@ -87,7 +87,7 @@ export async function traceMainThreadReads(pid: number) {
     async stop() {
       strace.kill();
       await closed;
-      return new Set(Array.from(output.matchAll(/^\w+\(\d+<(\/[^>]+)>/gm), ([, path]) => path));
+      return new Set(Array.from(output.matchAll(/^\w+\(\d+<(\/[^>]+)>/gm), ([, path]) => path!));
     },
   };
 }

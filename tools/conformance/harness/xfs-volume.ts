@@ -19,9 +19,12 @@ export async function mountXfsVolume(sizeMiB = 512) {
     await mount();
   } catch (error) {
     await backing.remove();
-    throw new Error(`an XFS volume cannot be mounted, which takes root and xfsprogs: ${error.message}`, {
-      cause: error,
-    });
+    throw new Error(
+      `an XFS volume cannot be mounted, which takes root and xfsprogs: ${error instanceof Error ? error.message : error}`,
+      {
+        cause: error,
+      },
+    );
   }
   return {
     directory,

@@ -1,13 +1,33 @@
 // Brokers in ZooKeeper mode, each one `milena server` process, started from the files of Kafka 3.x.
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { startApacheZookeeper } from './apache-zookeeper.ts';
 import { loadMilenaClient } from './clients/milena-zookeeper.ts';
-import { Cluster, milena, root, startCluster, type ClusterOptions } from './cluster.ts';
+import {
+  Cluster,
+  milena,
+  root,
+  startCluster,
+  type ClusterOptions,
+  type ClusterParts,
+  type ClusterProcess,
+} from './cluster.ts';
 import { expect, until } from './process.ts';
-import { reservePort, writeProperties } from './properties.ts';
+import { reservePort, writeProperties, type Properties } from './properties.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
+
+/** A running ZooKeeper, Apache's or Milena's shims. */
+export interface Ensemble {
+  address: string;
+  stop(): unknown;
+}
+
+/** The JSON in the znodes that cases read. */
+interface Znodes {
+  '/controller': { brokerid: number; kraftControllerEpoch?: number };
+  '/controller_epoch': number;
+  [path: string]: unknown;
+}
 
 const host = '127.0.0.1';
 
@@ -21,12 +41,20 @@ export async function startShims() {
 }
 
 /** A cluster whose active controller is whichever broker holds /controller. */
-class ZookeeperModeCluster extends Cluster {
+export class ZookeeperModeCluster extends Cluster {
+  readonly zookeeper: Ensemble;
+  /** The connect string of the brokers, with the chroot. */
+  readonly address: string;
   #client;
   #session;
 
-  constructor({ zookeeper, address, client, ready, data, errors, environment, log }) {
-    super({ ready, data, errors, environment, log });
+  constructor({
+    zookeeper,
+    address,
+    client,
+    ...parts
+  }: ClusterParts & { zookeeper: Ensemble; address: string; client: Awaited<ReturnType<typeof loadMilenaClient>> }) {
+    super(parts);
     this.zookeeper = zookeeper;
     this.address = address;
 
@@ -34,15 +62,14 @@ class ZookeeperModeCluster extends Cluster {
     this.#session = client.open(address);
   }
 
-  /** @override */
-  get hasQuorum() {
+  override get hasQuorum() {
     return false;
   }
 
   /** Returns the data of a znode below the chroot as JSON, or undefined if it cannot be read. */
-  async znode(path: string) {
-    const { ok, value } = await this.#session.request(this.#client.callTo.getData(path));
-    return ok ? JSON.parse(value.data) : undefined;
+  async znode<Path extends string>(path: Path): Promise<Znodes[Path] | undefined> {
+    const result = await this.#session.request(this.#client.callTo.getData(path));
+    return result.ok ? JSON.parse(`${result.value.data}`) : undefined;
   }
 
   async deleteZnode(path: string) {
@@ -55,12 +82,11 @@ class ZookeeperModeCluster extends Cluster {
     return until('a live controller in ZooKeeper', timeoutMs, async () => {
       const [controller, epoch] = await Promise.all([this.znode('/controller'), this.znode('/controller_epoch')]);
       if (controller === undefined || !this.isAlive('controller', controller.brokerid)) return undefined;
-      return { id: controller.brokerid, epoch };
+      return { id: controller.brokerid, epoch: epoch! };
     });
   }
 
-  /** @override */
-  async activeController(timeoutMs: number) {
+  override async activeController(timeoutMs?: number) {
     return (await this.controllerAndEpoch(timeoutMs)).id;
   }
 
@@ -77,9 +103,8 @@ class ZookeeperModeCluster extends Cluster {
 
   /**
    * Kills the active controller and starts it again; exactly one other broker must succeed it. Gives its id.
-   * @override
    */
-  async killController() {
+  override async killController() {
     const { id, epoch } = await this.controllerAndEpoch();
     await this.kill9('controller', id);
     const successor = await this.controllerAndEpoch();
@@ -97,8 +122,7 @@ class ZookeeperModeCluster extends Cluster {
     return id;
   }
 
-  /** @override */
-  async stop() {
+  override async stop() {
     await super.stop();
     await this.#session.session.close();
     await this.zookeeper.stop();
@@ -117,16 +141,16 @@ export async function startZookeeperMode({
   env = {},
   log,
 }: Pick<ClusterOptions, 'brokers' | 'set' | 'env' | 'log'> & {
-  startZookeeper?: () => Promise<{ address: string; stop(): unknown }>;
+  startZookeeper?: () => Promise<Ensemble>;
   extraListeners?: string[];
 } = {}) {
   const started = performance.now();
   const [client, zookeeper] = await Promise.all([loadMilenaClient(), startZookeeper()]);
   const address = `${zookeeper.address}/clusters/kafka`;
-  const data = mkdtempSync(join(tmpdir(), 'milena-zookeeper-mode-'));
-  const processes = [];
+  const data = temporaryDirectory('milena-zookeeper-mode');
+  const processes: ClusterProcess[] = [];
   for (let id = 1; id <= brokers; id += 1) {
-    const listeners = {};
+    const listeners: Record<string, string> = {};
     const names = ['PLAINTEXT', 'INTERNAL', ...extraListeners];
     for (const name of [...names, 'monitor']) listeners[name] = `${host}:${await reservePort()}`;
     const config = join(data, `broker-${id}.properties`);
@@ -138,9 +162,9 @@ export async function startZookeeperMode({
       'monitor.listeners': `HTTP://${listeners.monitor}`,
       'log.dirs': join(data, `broker-${id}`),
       ...Object.fromEntries(set.map((setting) => setting.split(/=(.*)/s, 2))),
-    });
+    } satisfies Properties);
     const argv = [process.execPath, milena, 'server', '--config', config];
-    for (const role of ['broker', 'controller']) processes.push({ role, id, listeners, argv, cwd: root });
+    for (const role of ['broker', 'controller'] as const) processes.push({ role, id, listeners, argv, cwd: root });
   }
   const bootstrap = [...new Set(processes.map(({ listeners }) => listeners.PLAINTEXT))].join(',');
   const environment = { ...process.env, ...env };

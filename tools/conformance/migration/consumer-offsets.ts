@@ -1,5 +1,6 @@
 import { deepStrictEqual, match } from 'node:assert/strict';
 import { startApacheZookeeper } from '../harness/apache-zookeeper.ts';
+import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { startCluster, type Cluster } from '../harness/cluster.ts';
 import { milenaExits, pageCommands } from '../harness/page-commands.ts';
@@ -34,10 +35,13 @@ const ZNODES = {
   'text/offsets/orders/0': '-1',
 };
 
-const create = (address: string, znodes) => runCommand(python(), ['-c', CREATE, address, JSON.stringify(znodes)]);
-const outcomes = ({ json }) => json.map(({ group, action, offset }) => `${group} ${action} ${offset ?? '-'}`);
+const create = (address: string, znodes: Record<string, string | null>) =>
+  runCommand(python(), ['-c', CREATE, address, JSON.stringify(znodes)]);
+const migrateOffsets = milenaExits<CliOutputs['migrate offsets']>;
+const outcomes = ({ json }: { json: CliOutputs['migrate offsets'] }) =>
+  json.map(({ group, action, offset }) => `${group} ${action} ${offset ?? '-'}`);
 
-async function check(cluster: Cluster, zookeeper) {
+async function check(cluster: Cluster, zookeeper: { address: string }) {
   const at = ['--bootstrap-server', cluster.bootstrap];
   await milenaExits(0, ['topic', 'create', 'orders', '--partitions', '1', ...at]);
   await produceLines(cluster.bootstrap, 'orders', (stdin) => stdin.end('record\n'.repeat(10)));
@@ -46,17 +50,18 @@ async function check(cluster: Cluster, zookeeper) {
   const commandsFor = (address: string) =>
     pageCommands('migrate/consumer-offsets.md', { 'zk-1:2181': address, 'kafka-1:9092': cluster.bootstrap });
   const [dryRun, commit, describe] = commandsFor(zookeeper.address);
-  const committed = async () => (await milenaExits(0, describe)).json[0].offsets.map((each) => each.committed);
-  const skipped = [...Array(4).fill('odd skip -'), 'running skip -', 'text skip -'];
-  deepStrictEqual(outcomes(await milenaExits(1, dryRun)), ['ahead keep 5', 'billing commit 7', ...skipped]);
-  await milenaExits(3, describe);
-  deepStrictEqual(outcomes(await milenaExits(0, commit)), ['billing commit 7']);
+  const committed = async () =>
+    (await milenaExits<CliOutputs['group describe']>(0, describe!)).json[0]!.offsets.map((each) => each.committed);
+  const skipped = [...Array<string>(4).fill('odd skip -'), 'running skip -', 'text skip -'];
+  deepStrictEqual(outcomes(await migrateOffsets(1, dryRun!)), ['ahead keep 5', 'billing commit 7', ...skipped]);
+  await milenaExits(3, describe!);
+  deepStrictEqual(outcomes(await migrateOffsets(0, commit!)), ['billing commit 7']);
   deepStrictEqual(await committed(), [7]);
-  deepStrictEqual(outcomes(await milenaExits(0, commit)), ['billing keep 7']);
+  deepStrictEqual(outcomes(await migrateOffsets(0, commit!)), ['billing keep 7']);
 
-  const shim = cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER');
+  const shim = cluster.listener('zookeeper', cluster.ids('zookeeper')[0]!, 'ZOOKEEPER');
   await create(shim, { 'billing/offsets/orders/0': '10' });
-  deepStrictEqual(outcomes(await milenaExits(0, commandsFor(shim)[1])), ['billing commit 10']);
+  deepStrictEqual(outcomes(await migrateOffsets(0, commandsFor(shim)[1]!)), ['billing commit 10']);
   deepStrictEqual(await committed(), [10]);
 
   const from = (connect: string, ...groups: string[]) => [

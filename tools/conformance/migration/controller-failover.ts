@@ -1,8 +1,13 @@
 import { equal, match } from 'node:assert/strict';
 import type { Note } from '../harness/case-context.ts';
 import { startCopyGate } from '../harness/live-migration/copy-gate.ts';
-import { CONTROLLER_IDS } from '../harness/live-migration/operator.ts';
-import { MIGRATION_NEEDS, MIGRATION_SOURCES, migrateUnderLoad } from '../harness/live-migration/under-load.ts';
+import { CONTROLLER_IDS, type BrokerMode } from '../harness/live-migration/operator.ts';
+import {
+  MIGRATION_NEEDS,
+  MIGRATION_SOURCES,
+  migrateUnderLoad,
+  type MigrationFixture,
+} from '../harness/live-migration/under-load.ts';
 import { run as runCommand, until } from '../harness/process.ts';
 
 export const title =
@@ -13,7 +18,11 @@ export const timeoutMs = 800_000;
 export const covers = MIGRATION_SOURCES;
 
 /** Kills the active controller, and restarts it when another one serves in the phase `next`. */
-async function failOver({ operator, expectService }, phase: string, { next = phase, afterKill = () => {} } = {}) {
+async function failOver(
+  { operator, expectService }: MigrationFixture,
+  phase: string,
+  { next = phase, afterKill = () => {} } = {},
+) {
   await operator.expectPhase(phase);
   const id = await operator.quorum.activeController(60_000);
   await operator.quorum.kill9('controller', id);
@@ -25,18 +34,18 @@ async function failOver({ operator, expectService }, phase: string, { next = pha
 }
 
 /** Starts a KRaft-mode broker with an older configuration, which must fail, and then with the right one. */
-async function expectRejectedStart({ operator }, id: number, mode: string, message: RegExp) {
+async function expectRejectedStart({ operator }: MigrationFixture, id: number, mode: BrokerMode, message: RegExp) {
   await operator.stopBroker(id);
   operator.configureBroker(id, mode);
   const { argv } = operator.brokers.process('broker', id);
-  const { code, stderr } = await runCommand(argv[0], argv.slice(1), { anyExit: true });
+  const { code, stderr } = await runCommand(argv[0]!, argv.slice(1), { anyExit: true });
   equal(code, 1, stderr);
   match(stderr.trim().split('\n').at(-1) ?? '', message);
   operator.startBroker(id, 'kraft');
   await operator.expectInSync(id);
 }
 
-async function beforeCopy(fixture) {
+async function beforeCopy(fixture: MigrationFixture) {
   const { operator } = fixture;
   const gate = await startCopyGate(operator.brokers.address);
   const [last, ...started] = CONTROLLER_IDS;
@@ -44,7 +53,7 @@ async function beforeCopy(fixture) {
   await operator.expectPhase('WAITING_FOR_CONTROLLERS');
   await operator.quorum.killController();
   await operator.expectPhase('WAITING_FOR_CONTROLLERS');
-  operator.quorum.restart('controller', last);
+  operator.quorum.restart('controller', last!);
   await operator.rollBrokers('migrating', [1, 2]);
   await failOver(fixture, 'WAITING_FOR_BROKERS');
   // This broker may be unable to rejoin the ISR before the copy ends, because no controller is active.
@@ -55,7 +64,7 @@ async function beforeCopy(fixture) {
   await operator.expectInSync(3);
 }
 
-async function inHybrid(fixture) {
+async function inHybrid(fixture: MigrationFixture) {
   const { operator, expectService } = fixture;
   await operator.rollBrokers('kraft', [1]);
   await failOver(fixture, 'HYBRID');

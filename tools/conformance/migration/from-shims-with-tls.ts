@@ -1,5 +1,10 @@
 import type { Note } from '../harness/case-context.ts';
-import { MIGRATION_SOURCES, finishMigration, migrateUnderLoad } from '../harness/live-migration/under-load.ts';
+import {
+  MIGRATION_SOURCES,
+  finishMigration,
+  migrateUnderLoad,
+  type MigrationFixture,
+} from '../harness/live-migration/under-load.ts';
 import { makeSecurityDirectory } from '../harness/secured/security-directory.ts';
 import { startShims } from '../harness/zookeeper-mode.ts';
 
@@ -12,7 +17,7 @@ export const covers = MIGRATION_SOURCES;
 
 const PROTOCOLS = 'PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,INTERNAL:SSL,CONTROLLER:SSL';
 
-async function scenario(fixture) {
+async function scenario(fixture: MigrationFixture) {
   await fixture.operator.provisionQuorum();
   await fixture.operator.expectPhase('WAITING_FOR_BROKERS');
   await fixture.operator.rollBrokers('migrating');

@@ -1,6 +1,8 @@
 import { deepStrictEqual, equal, match, rejects } from 'node:assert/strict';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
+import { startApacheZookeeper } from '../harness/apache-zookeeper.ts';
 import { withBrowser } from '../harness/browser.ts';
+import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
 import { milena, type Cluster } from '../harness/cluster.ts';
 import { consoleUrl } from '../harness/console/admin-calls.ts';
 import { openConsole } from '../harness/console/console-tab.ts';
@@ -26,10 +28,10 @@ const WITHIN_MS = 90_000;
 
 const text = async (...args: string[]) => (await runProcess(process.execPath, [milena, ...args])).stdout;
 
-async function checkBeforeCopy(operator: Operator, call, controllers: string[]) {
+async function checkBeforeCopy(operator: Operator, call: ReturnType<typeof gatewayCaller>, controllers: string[]) {
   await until('the status to name the broker', WITHIN_MS, async () => {
-    const { migration } = await call('MigrationService/GetMigration');
-    return migration.phase === 'PHASE_WAITING_FOR_BROKERS' && migration.waitingFor[0]?.nodeId === 1;
+    const { migration } = await call('MigrationService/GetMigration', {});
+    return migration!.phase === 'PHASE_WAITING_FOR_BROKERS' && migration!.waitingFor![0]?.nodeId === 1;
   });
   // Two of the three are standbys.
   for (const address of controllers)
@@ -39,30 +41,38 @@ async function checkBeforeCopy(operator: Operator, call, controllers: string[]) 
   await milenaExits(1, ['migrate', 'finalize', ...through]);
   await milenaExits(0, ['migrate', 'rollback', ...through, '--dry-run']);
   await call('MigrationService/RollbackMigration', { validateOnly: true });
-  deepStrictEqual(await call('MigrationService/CheckMigration'), { findings: [] });
+  deepStrictEqual(await call('MigrationService/CheckMigration', {}), { findings: [] });
 
   await operator.stopBroker(1);
-  const { json } = await milenaExits(1, ['migrate', 'check', '--zookeeper', operator.brokers.address]);
-  equal(json.findings[0].code, 'BROKER_OFFLINE');
-  equal((await call('MigrationService/CheckMigration')).findings[0].code, 'BROKER_OFFLINE');
+  const { json } = await milenaExits<CliOutputs['migrate check']>(1, [
+    'migrate',
+    'check',
+    '--zookeeper',
+    operator.brokers.address,
+  ]);
+  equal(json.findings[0]!.code, 'BROKER_OFFLINE');
+  equal((await call('MigrationService/CheckMigration', {})).findings![0]!.code, 'BROKER_OFFLINE');
 }
 
-async function checkZookeeperOutage([zookeeper], call) {
+async function checkZookeeperOutage(
+  zookeeper: Awaited<ReturnType<typeof startApacheZookeeper>>['servers'][number],
+  call: ReturnType<typeof gatewayCaller>,
+) {
   const isBlocked = async () => {
-    const { health } = await call('ClusterService/GetClusterHealth');
-    return health.findings.some(({ code }) => code === 'MIGRATION_BLOCKED');
+    const { health } = await call('ClusterService/GetClusterHealth', {});
+    return health!.findings!.some(({ code }) => code === 'MIGRATION_BLOCKED');
   };
   await zookeeper.kill();
   // A forced rollback would lose this topic, so the controller must not acknowledge it yet.
   await rejects(call('TopicService/CreateTopic', { topic: { name: 'topics/during-outage' } }), /timed out|ZooKeeper/);
   await until('the health report to show the outage', WITHIN_MS, isBlocked);
-  match((await call('MigrationService/GetMigration')).migration.writeBehindLag, /^[1-9]/);
+  match((await call('MigrationService/GetMigration', {})).migration!.writeBehindLag!, /^[1-9]/);
   zookeeper.start();
   await until('the finding to disappear', WITHIN_MS, async () => !(await isBlocked()));
   await call('TopicService/GetTopic', { name: 'topics/during-outage' });
 }
 
-const finalizeInConsole = (gateway: Cluster, migrationId) =>
+const finalizeInConsole = (gateway: Cluster, migrationId: string) =>
   withBrowser(async (browser) => {
     const { page, visit, check, openDialog, submitDialog } = await openConsole(browser, consoleUrl(gateway));
     const currentPhase = (hasText: string) => page.locator('[aria-current=step]', { hasText });
@@ -75,7 +85,8 @@ const finalizeInConsole = (gateway: Cluster, migrationId) =>
   });
 
 export async function run() {
-  const brokers = await startZookeeperMode({ brokers: 1 });
+  const zookeeper = await startApacheZookeeper();
+  const brokers = await startZookeeperMode({ brokers: 1, startZookeeper: async () => zookeeper });
   const controllers = await Promise.all(CONTROLLER_IDS.map(freeAddress));
   const controllerKeys = { 'super.users': 'User:ANONYMOUS', 'zookeeper.session.timeout.ms': '6000' };
   const operator = new Operator({ brokers, controllerAddresses: controllers, controllerKeys });
@@ -84,7 +95,7 @@ export async function run() {
   try {
     await milenaExits(0, ['topic', 'create', 'orders', '-b', brokers.bootstrap]);
     match(await text('migrate', 'check', '--zookeeper', brokers.address), /^Cluster id: \S+\nBrokers: +1\n/);
-    equal((await milenaExits(0, [...forcedRollback, '--force'])).json.deleted, false);
+    equal((await milenaExits<CliOutputs['migrate rollback']>(0, [...forcedRollback, '--force'])).json.deleted, false);
     await operator.provisionQuorum();
     gateway = await startGateway(brokers, controllers);
     await gateway.isReady('gateway', GATEWAY_ID, WITHIN_MS);
@@ -93,18 +104,18 @@ export async function run() {
 
     operator.startBroker(1, 'migrating');
     await operator.expectPhase('HYBRID');
-    await rejects(call('MigrationService/FinalizeMigration'), /INVALID_REQUEST/);
+    await rejects(call('MigrationService/FinalizeMigration', {}), /INVALID_REQUEST/);
     match((await milenaExits(1, forcedRollback)).stderr, /WARNING.*add --force/s);
     await operator.expectInSync(1);
     await operator.stopBroker(1);
     operator.startBroker(1, 'kraft');
     await operator.expectPhase('DUAL_WRITE');
     await brokers.isReady('broker', 1, WITHIN_MS);
-    await rejects(call('MigrationService/RollbackMigration'), /INVALID_REQUEST/);
-    await checkZookeeperOutage(brokers.zookeeper.servers, call);
+    await rejects(call('MigrationService/RollbackMigration', {}), /INVALID_REQUEST/);
+    await checkZookeeperOutage(zookeeper.servers[0]!, call);
 
-    await finalizeInConsole(gateway, (await call('MigrationService/GetMigration')).migration.migrationId);
-    equal((await call('MigrationService/GetMigration')).migration.phase, 'PHASE_FINALIZED');
+    await finalizeInConsole(gateway, (await call('MigrationService/GetMigration', {})).migration!.migrationId!);
+    equal((await call('MigrationService/GetMigration', {})).migration!.phase, 'PHASE_FINALIZED');
     await until('/migration to be marked', WITHIN_MS, async () => {
       const { stderr } = await milenaExits(1, forcedRollback);
       return stderr.includes('is finalized');

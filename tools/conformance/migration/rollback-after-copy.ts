@@ -6,6 +6,7 @@ import {
   MIGRATION_SOURCES,
   finishMigration,
   migrateUnderLoad,
+  type MigrationFixture,
 } from '../harness/live-migration/under-load.ts';
 
 export const title =
@@ -16,14 +17,14 @@ export const timeoutMs = 1_200_000;
 export const covers = MIGRATION_SOURCES;
 
 /** Starts an attempt with brokers that have the migration keys, and restarts the brokers `ids` in KRaft mode. */
-async function moveToKraft({ operator, expectService }, ids: number[]) {
+async function moveToKraft({ operator, expectService }: MigrationFixture, ids: number[]) {
   await operator.provisionQuorum();
   await operator.expectPhase('HYBRID');
   await operator.rollBrokers('kraft', ids);
   await expectService(`the restart of brokers ${ids} in KRaft mode`);
 }
 
-async function rollBackFrom(phase: string, fixture, ids: number[]) {
+async function rollBackFrom(phase: string, fixture: MigrationFixture, ids: number[]) {
   const { operator, expectService } = fixture;
   await moveToKraft(fixture, ids);
   await operator.expectPhase(phase);
@@ -36,7 +37,7 @@ async function rollBackFrom(phase: string, fixture, ids: number[]) {
   await expectService(`the rollback from ${phase}`);
 }
 
-async function rollBackByForce(fixture) {
+async function rollBackByForce(fixture: MigrationFixture) {
   const { operator, expectService } = fixture;
   await moveToKraft(fixture, [2]);
   for (const id of CONTROLLER_IDS) await operator.quorum.kill9('controller', id);

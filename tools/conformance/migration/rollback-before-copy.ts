@@ -1,4 +1,5 @@
 import type { Note } from '../harness/case-context.ts';
+import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
 import { startCopyGate } from '../harness/live-migration/copy-gate.ts';
 import { CONTROLLER_IDS, STATUS } from '../harness/live-migration/operator.ts';
 import {
@@ -6,6 +7,7 @@ import {
   MIGRATION_SOURCES,
   finishMigration,
   migrateUnderLoad,
+  type MigrationFixture,
 } from '../harness/live-migration/under-load.ts';
 import { until } from '../harness/process.ts';
 
@@ -16,7 +18,11 @@ export const tier = 'full';
 export const timeoutMs = 800_000;
 export const covers = MIGRATION_SOURCES;
 
-async function rollBackFrom(phase: string, { operator, expectService }, whileRollingBack = async () => {}) {
+async function rollBackFrom(
+  phase: string,
+  { operator, expectService }: MigrationFixture,
+  whileRollingBack = async () => {},
+) {
   await operator.expectPhase(phase);
   await Promise.all([operator.rollBack(), whileRollingBack()]);
   await operator.expectPhase('ROLLED_BACK');
@@ -39,7 +45,8 @@ export const run = (note: Note) =>
     await operator.provisionQuorum({ set: { 'zookeeper.connect': gate.connect } });
     await gate.claimed();
     // The rollback needs ZooKeeper only after it is committed.
-    const isCommitted = async () => (await operator.run(STATUS)).json.phase === 'ROLLED_BACK';
+    const isCommitted = async () =>
+      (await operator.run<CliOutputs['migrate status']>(STATUS)).json.phase === 'ROLLED_BACK';
     await rollBackFrom('LOADING', fixture, () =>
       until('the rollback to be committed', 60_000, isCommitted).then(gate.open),
     );

@@ -2,17 +2,26 @@ import { deepStrictEqual, equal, match } from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startApacheZookeeper } from '../harness/apache-zookeeper.ts';
 import type { Note } from '../harness/case-context.ts';
+import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
 import { fourLetters } from '../harness/clients/zkcli.ts';
 import { milena, root, startCluster, type Cluster } from '../harness/cluster.ts';
 import { codeBlocks, milenaExits, pageCommands } from '../harness/page-commands.ts';
 import { python, zookeeperClassPath } from '../harness/prerequisites.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { reservePort } from '../harness/properties.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
+
+/** The working directory, the address of the source, and the shim's addresses without and with TLS. */
+interface Setup {
+  cwd: string;
+  source: string;
+  plain: string;
+  secure: string;
+}
 
 export const title = 'the commands of docs/migrate/from-zookeeper.md copy znodes with their ACLs and counters';
 export const needs = ['python', 'zookeeperTools'];
@@ -32,7 +41,8 @@ const kazooArguments = (address: string, code: string) => [
 ];
 const kazoo = async (address: string, code: string) =>
   (await runCommand(python(), kazooArguments(address, code))).stdout.trim();
-const findings = ({ json }) => json.findings.map(({ kind, path }) => `${kind} ${path}`).sort();
+type Report = CliOutputs['migrate znodes'];
+const findings = ({ json }: { json: Report }) => json.findings.map(({ kind, path }) => `${kind} ${path}`).sort();
 const znodeCount = async (address: string) => Number(/Node count: (\d+)/.exec(await fourLetters(address, 'srvr'))?.[1]);
 
 async function startSource(directory: string, znodes: number) {
@@ -46,8 +56,9 @@ async function startSource(directory: string, znodes: number) {
 
 /** Restarts the shim with a TLS port and a super user, and returns its two addresses. */
 async function secureShim(cluster: Cluster) {
-  const [id] = cluster.ids('zookeeper');
-  const [plain, grpc] = ['ZOOKEEPER', 'GRPC'].map((name) => cluster.listener('zookeeper', id, name));
+  const id = cluster.ids('zookeeper')[0]!;
+  const plain = cluster.listener('zookeeper', id, 'ZOOKEEPER');
+  const grpc = cluster.listener('zookeeper', id, 'GRPC');
   const secure = `127.0.0.1:${await reservePort()}`;
   const tls = 'listener.name.zookeeper_secure.ssl';
   const settings = [
@@ -65,13 +76,13 @@ async function secureShim(cluster: Cluster) {
 
 /** Returns a function that runs `milena migrate znodes` with two connect strings and expects an exit code. */
 function migrator(cwd: string) {
-  return (code, from, to, ...more) => {
+  return (code: number, from: string, to: string, ...more: string[]) => {
     const files = ['--from-config', 'source.properties', '--to-config', 'admin.properties'];
-    return milenaExits(code, ['migrate', 'znodes', '--from', from, '--to', to, ...files, ...more], { cwd });
+    return milenaExits<Report>(code, ['migrate', 'znodes', '--from', from, '--to', to, ...files, ...more], { cwd });
   };
 }
 
-async function checkRejections({ cwd, source, plain, secure }) {
+async function checkRejections({ cwd, source, plain, secure }: Setup) {
   const migrate = migrator(cwd);
   const odd = await migrate(1, `${source}/odd`, secure, '--dry-run');
   deepStrictEqual(findings(odd), [
@@ -95,31 +106,31 @@ async function checkRejections({ cwd, source, plain, secure }) {
   await kazoo(source, 'zk.add_auth("digest", "super:secret")\nzk.delete("/odd", recursive=True)');
 }
 
-async function checkPage({ cwd, source, plain, secure }, note: Note) {
+async function checkPage({ cwd, source, plain, secure }: Setup, note: Note) {
   const [dryRun, copy, verify] = pageCommands(PAGE, { 'zk-1:2181': source, 'shim-1:2281': secure });
   const options = { cwd, timeoutMs: 400_000 };
   const before = await znodeCount(plain);
-  const planned = await milenaExits(0, dryRun, options);
+  const planned = await milenaExits<Report>(0, dryRun!, options);
   deepStrictEqual(findings(planned), ['ephemeral /app/lock/owner', 'system /zookeeper']);
   equal(await znodeCount(plain), before);
-  const interrupted = spawn(process.execPath, [milena, ...copy], { cwd, stdio: 'ignore' });
+  const interrupted = spawn(process.execPath, [milena, ...copy!], { cwd, stdio: 'ignore' });
   await until('the copy to start', 60_000, async () => (await znodeCount(plain)) > before + 200).finally(() =>
     interrupted.kill('SIGKILL'),
   );
   expect(
-    findings(await milenaExits(1, verify, options))
+    findings(await milenaExits<Report>(1, verify!, options))
       .join()
       .includes('missing /'),
     'no znode is missing',
   );
   const started = performance.now();
-  const { json } = await milenaExits(0, copy, options);
+  const { json } = await milenaExits<Report>(0, copy!, options);
   note(`copied ${json.created} and verified ${json.znodes} znodes in ${Math.round(performance.now() - started)} ms`);
   expect(json.verified && json.znodes > ZNODES_PER_ROUND && json.znodes === planned.json.znodes, JSON.stringify(json));
 }
 
 /** Reads the copy with another client than the one that wrote it. */
-async function checkCopy({ plain }) {
+async function checkCopy({ plain }: Setup) {
   const code = `
 print(zk.get("/app/null")[0], len(zk.get("/app/large")[0]), zk.get("/big/4999")[0], zk.get_children("/app/lock"))
 print(zk.create("/app/queue/item-", sequence=True), zk.create("/app/lock/n-", sequence=True, ephemeral=True))
@@ -136,7 +147,7 @@ print(zk.get("/app/secret/below")[0], [acl.id.scheme for acl in zk.get_acls("/ap
   ]);
 }
 
-async function checkDifferences({ cwd, source, plain, secure }) {
+async function checkDifferences({ cwd, source, plain, secure }: Setup) {
   const migrate = (code: number, ...more: string[]) =>
     migrator(cwd)(code, `${source}/app`, `${secure}/app`, '--exclude', '/app/lock/owner', ...more);
   const problems = async (...more: string[]) =>
@@ -159,10 +170,10 @@ async function checkDifferences({ cwd, source, plain, secure }) {
 }
 
 export async function run(note: Note, { rounds = 1 }: { rounds?: number } = {}) {
-  const cwd = mkdtempSync(join(tmpdir(), 'milena-migrate-'));
+  const cwd = temporaryDirectory('milena-migrate');
   const [sourceFile, adminFile] = codeBlocks(PAGE, 'properties');
-  writeFileSync(join(cwd, 'source.properties'), sourceFile);
-  writeFileSync(join(cwd, 'admin.properties'), adminFile);
+  writeFileSync(join(cwd, 'source.properties'), sourceFile!);
+  writeFileSync(join(cwd, 'admin.properties'), adminFile!);
   writeFileSync(join(cwd, 'no.properties'), 'zookeeper.connection.timeout.ms=5000');
   for (const name of ['ca.pem', 'admin.pem']) copyFileSync(pem, join(cwd, name));
   const zookeeper = await startSource(cwd, rounds * ZNODES_PER_ROUND);
@@ -179,6 +190,5 @@ export async function run(note: Note, { rounds = 1 }: { rounds?: number } = {}) 
   } finally {
     await cluster?.stop();
     await zookeeper.stop();
-    rmSync(cwd, { recursive: true, force: true });
   }
 }

@@ -1,5 +1,6 @@
 import { deepStrictEqual, equal } from 'node:assert/strict';
 import type { Note } from '../harness/case-context.ts';
+import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
 import {
   MIGRATION_NEEDS,
   MIGRATION_SOURCES,
@@ -22,7 +23,7 @@ export const run = (note: Note) =>
     await operator.run(/^migrate check --bootstrap-controller/);
     await operator.rollBrokers('migrating');
     await finishMigration(fixture);
-    equal((await operator.run(/^broker list/)).json.length, 3);
+    equal((await operator.run<CliOutputs['broker list']>(/^broker list/)).json.length, 3);
     await operator.rollBack({ code: 1 });
     // The case migration/rollback-after-copy runs the commands of a rollback.
     const unused = [...operator.unusedCommands].filter((command) => !command.startsWith('migrate rollback'));

@@ -2,12 +2,16 @@ import { deepStrictEqual, doesNotMatch, match } from 'node:assert/strict';
 import { connect } from 'node:net';
 import kafkajs from 'kafkajs';
 import type { Note, CaseContext } from '../harness/case-context.ts';
+import type { RegistryFields } from '../harness/differential/karapace/recording-registry-client.ts';
 import { protocol } from '../harness/live-migration/kafka-calls.ts';
 import { untilStatus, withLinkedClusters, type LinkedClusters } from '../harness/mirror/linked-clusters.ts';
 import { linkAcl } from '../harness/mirror/source-kafka.ts';
 import { kafkaConnection } from '../harness/request-costs/kafka-connection.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
 import { administer } from '../harness/tiered-storage/restore.ts';
+
+/** The fields that this case reads in the registry's responses. */
+type RegistryBody = RegistryFields & { message?: string };
 
 export const title = 'a link mirrors ACLs, quotas and schemas with their ids, and never changes local ones';
 export const needs = ['kcat', 'kafkaTools'];
@@ -23,16 +27,17 @@ export const covers = [
 const DAY_MS = 86_400_000;
 
 /** Runs a `milena` command in the mirror cluster, and returns its output. */
-const local = async ({ cluster }, words: string) => (await administer(cluster, words.split(' '))).stdout;
-const atSource = ({ source }, words: string) => source.cli(words.split(' '));
-const untilListed = (clusters: LinkedClusters, what: string, condition) =>
+const local = async ({ cluster }: LinkedClusters, words: string) =>
+  (await administer(cluster, words.split(' '))).stdout;
+const atSource = ({ source }: LinkedClusters, words: string) => source.cli(words.split(' '));
+const untilListed = (clusters: LinkedClusters, what: string, condition: (list: string) => boolean) =>
   untilStatus(what, () => local(clusters, `${what} list`), condition);
 const untilError = (clusters: LinkedClusters, pattern: RegExp) =>
   clusters.untilLink(({ errorMessage = '' }) => pattern.test(errorMessage));
 const untilProblem = (clusters: LinkedClusters, pattern: RegExp) =>
   clusters.untilLink(({ problems = [] }) => pattern.test(problems.join()));
-const register = (rest, subject: string, type: string) =>
-  rest('POST', `/subjects/${subject}/versions`, { schema: `"${type}"` });
+const register = (rest: ReturnType<typeof registryCalls>, subject: string, type: string) =>
+  rest<RegistryBody>('POST', `/subjects/${subject}/versions`, { schema: `"${type}"` });
 
 async function checkAcls(clusters: LinkedClusters) {
   await local(clusters, 'acl allow local-user READ topic orders');
@@ -60,15 +65,21 @@ async function checkAcls(clusters: LinkedClusters) {
 }
 
 /** Sets the quota of an entity at the source, or removes it if there is no value. A null name is the default entity. */
-async function setSourceQuota({ source }, names, value) {
+async function setSourceQuota(
+  { source }: LinkedClusters,
+  names: Record<string, string | null>,
+  value: number | undefined,
+) {
   const entity = Object.entries(names).map(([entityType, entityName]) => ({ entityType, entityName }));
   const key = 'ip' in names ? 'connection_creation_rate' : 'request_percentage';
   const entries = [{ entity, ops: [{ key, value: value ?? 0, remove: value === undefined }] }];
   // The source's listener is plaintext also if the mirror cluster is secured.
   const connectTo = async (address: string) => connect(Number(address.split(':')[1]), '127.0.0.1');
   const connection = await kafkaConnection(source.bootstrap, connectTo);
-  const response = await connection.call(protocol.alterClientQuotas, { entries }).finally(connection.close);
-  deepStrictEqual(response.entries[0].errorCode, 0);
+  const response = await connection
+    .call(protocol.alterClientQuotas, { entries, validateOnly: false })
+    .finally(connection.close);
+  deepStrictEqual(response.entries[0]!.errorCode, 0);
 }
 
 async function checkQuotas(clusters: LinkedClusters) {
@@ -91,7 +102,7 @@ async function checkQuotas(clusters: LinkedClusters) {
 }
 
 /** Writes a schema to the source's topic as Confluent's registry does, a day before the link's `--since`. */
-async function registerAtSource({ source }, subject: string, id: number, type: string) {
+async function registerAtSource({ source }: LinkedClusters, subject: string, id: number, type: string) {
   const producer = source.client.producer({ createPartitioner: kafkajs.Partitioners.DefaultPartitioner });
   await producer.connect();
   const key = JSON.stringify({ keytype: 'SCHEMA', subject, version: 1, magic: 1 });
@@ -105,7 +116,7 @@ async function checkLocalSchemasStay(clusters: LinkedClusters) {
   const rest = registryCalls(cluster);
   await clusters.mirror('update --schemas');
   await untilError(clusters, /the source does not show topic '_schemas'/);
-  match((await register(rest, 'local', 'boolean')).body.message, /reserved for the schemas of mirror link 'prod'/);
+  match((await register(rest, 'local', 'boolean')).body.message!, /reserved for the schemas of mirror link 'prod'/);
   await clusters.mirror('update --no-schemas');
   await untilStatus(
     'a local schema',
@@ -127,7 +138,7 @@ async function checkLocalSchemasStay(clusters: LinkedClusters) {
   for (const id of ids) cluster.restart('registry', id);
   await untilStatus(
     'the subjects',
-    () => rest('GET', '/subjects'),
+    () => rest<string[]>('GET', '/subjects'),
     ({ body }) => body.length === 0,
   );
 }
@@ -137,7 +148,7 @@ async function checkMirroredSchemas(clusters: LinkedClusters) {
   const untilSchema = (id: number, type: string) =>
     untilStatus(
       `schema ${id}`,
-      () => rest('GET', `/schemas/ids/${id}`),
+      () => rest<RegistryBody>('GET', `/schemas/ids/${id}`),
       ({ body }) => body.schema === `"${type}"`,
     );
   await clusters.mirror('update --schemas');
@@ -148,7 +159,7 @@ async function checkMirroredSchemas(clusters: LinkedClusters) {
   deepStrictEqual((await register(rest, 'payments-value', 'long')).body.id, 42);
   const { status, body } = await register(rest, 'new', 'int');
   deepStrictEqual([status, body.error_code], [422, 42205]);
-  match(body.message, /read-only mirror.*milena mirror promote/);
+  match(body.message!, /read-only mirror.*milena mirror promote/);
 
   await clusters.mirror('promote --idle 1s');
   deepStrictEqual((await register(rest, 'new', 'int')).body.id, 43);

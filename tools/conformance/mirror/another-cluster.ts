@@ -16,7 +16,7 @@ const OTHER_CLUSTER_ID = 'b3RoZXItY2x1c3Rlci1pZA';
 
 async function check(clusters: LinkedClusters) {
   const { source } = clusters;
-  const [node] = source.nodes;
+  const node = source.nodes[0]!;
   await clusters.createSourceTopics({ orders: {}, 'only-original': {} });
   await clusters.produce('orders', 'a');
   await clusters.createLink();

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
 import { milena, startCluster, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 
@@ -29,10 +30,10 @@ export async function run() {
 
 /** Each command takes the words after `milena`, and fails unless it has the exit code and its output matches. */
 function createCommands(source: Cluster, cluster: Cluster) {
-  const gateway = ['--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC')];
+  const gateway = ['--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC')];
   const command =
     (address: string[]) =>
-    async (words, { code = 0, prints = /^/, input = '' } = {}) => {
+    async (words: string, { code = 0, prints = /^/, input = '' } = {}) => {
       const result = await runCommand(process.execPath, [milena, ...words.split(' '), ...address], {
         anyExit: true,
         input,
@@ -48,14 +49,14 @@ function createCommands(source: Cluster, cluster: Cluster) {
     there: command(['-b', source.bootstrap]),
     here: command(['-b', cluster.bootstrap]),
     /** Waits until the JSON of `mirror describe` meets a condition. */
-    described: (condition) =>
+    described: (condition: (described: CliOutputs['mirror describe']) => boolean) =>
       until(`${condition}`, 60_000, async () =>
         condition(JSON.parse(await admin('mirror describe prod --partitions -o json'))),
       ),
   };
 }
 
-async function createAndVerify({ admin, there, here, described }, source: Cluster) {
+async function createAndVerify({ admin, there, here, described }: ReturnType<typeof createCommands>, source: Cluster) {
   for (const topic of ['orders', 'payments', 'taken']) await there(`topic create ${topic}`);
   for (const topic of ['orders', 'payments']) await there(`produce ${topic}`, { input: 'a\nb\nc\n' });
   await there('group reset-offsets billing orders --to 2');
@@ -76,7 +77,7 @@ async function createAndVerify({ admin, there, here, described }, source: Cluste
   await admin('mirror delete prod', { code: 1, prints: /read-only/ });
 }
 
-async function promote({ admin, here, described, gateway }) {
+async function promote({ admin, here, described, gateway }: ReturnType<typeof createCommands>) {
   const slow = 'mirror promote prod --topic orders --idle 1h';
   await admin(`${slow} --timeout 4s`, { code: 124, prints: /Waiting: [^]*continues/ });
   const waiting = spawn(process.execPath, [milena, ...slow.split(' '), ...gateway], {
@@ -90,7 +91,7 @@ async function promote({ admin, here, described, gateway }) {
 
   const cancelled = admin(slow, { code: 1, prints: /orders is still read-only: the promotion was cancelled/ });
   const cancel = async () => {
-    await described(({ mirrorTopics }) => mirrorTopics[0].state === 'STATE_PROMOTING');
+    await described(({ mirrorTopics }) => mirrorTopics[0]!.state === 'STATE_PROMOTING');
     await admin('mirror resume prod');
   };
   await Promise.all([cancelled, cancel()]);
@@ -102,10 +103,10 @@ async function promote({ admin, here, described, gateway }) {
   await here('produce orders', { input: 'd\n' });
 }
 
-async function failover({ admin, there, here, described }, source: Cluster) {
+async function failover({ admin, there, here, described }: ReturnType<typeof createCommands>, source: Cluster) {
   await admin('mirror pause prod --topic payments', { prints: /Paused 1 topic/ });
   await there('produce payments', { input: 'd\ne\n' });
-  await described(({ mirrorTopics }) => mirrorTopics[1].lag === '2');
+  await described(({ mirrorTopics }) => mirrorTopics[1]!.lag === '2');
   await admin('mirror verify prod --topic payments', { prints: /not mirrored: 2 later offsets/ });
   await there('produce orders', { input: 'late\n' });
   await admin('mirror verify prod --topic orders', { code: 4, prints: /offsets 3 to 3: only the source has/ });
@@ -115,7 +116,7 @@ async function failover({ admin, there, here, described }, source: Cluster) {
     code: 1,
     prints: /failed over meanwhile/,
   });
-  await described(({ mirrorTopics }) => mirrorTopics[1].state === 'STATE_PROMOTING');
+  await described(({ mirrorTopics }) => mirrorTopics[1]!.state === 'STATE_PROMOTING');
   await admin('mirror failover prod', { prints: /^payments +failed-over +2$/m });
   await overtaken;
   await admin('mirror describe prod --partitions', { prints: /^payments +0 +\d+ +- +3 +3 +5 /m });

@@ -1,9 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { milena, root, startCluster } from '../harness/cluster.ts';
 import { withDevBanner } from '../harness/dev-banner.ts';
-import { capture, expect, run as runCommand, until } from '../harness/process.ts';
+import { capture, expect, run as runCommand, until, type RunOptions } from '../harness/process.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title =
   '`milena dev --mirror` copies the recent records of a secured cluster, and starts again without it';
@@ -14,11 +13,11 @@ export const timeoutMs = 240_000;
 export const covers = ['apps/milena/src/dev/', 'apps/milena/src/commands/mirror/'];
 
 const heading = 'Watch the mirror, or make it writable';
-const cli = (args: string[], options) => runCommand(process.execPath, [milena, ...args], options);
-const shell = async (command) => (await runCommand('sh', ['-c', command], { cwd: root })).stdout;
+const cli = (args: string[], options?: RunOptions) => runCommand(process.execPath, [milena, ...args], options);
+const shell = async (command: string) => (await runCommand('sh', ['-c', command], { cwd: root })).stdout;
 
 export async function run() {
-  const data = mkdtempSync(join(tmpdir(), 'milena-conformance-'));
+  const data = temporaryDirectory('milena-conformance');
   const source = await startCluster({ controllers: 1, brokers: 1, secure: true });
   try {
     const config = join(source.data, 'security', 'admin.properties');
@@ -32,12 +31,12 @@ export async function run() {
 
     await withDevBanner(heading, options, async ([describe], banner) => {
       await until('the recent record', 60_000, async () => (await records(banner)) === '1 recent\n');
-      const text = await shell(describe);
+      const text = await shell(describe!);
       expect(/^orders +mirroring/m.test(text) && !/^other/m.test(text), `${describe} printed:\n${text}`);
     });
-    await source.kill9('broker', source.ids('broker')[0]);
+    await source.kill9('broker', source.ids('broker')[0]!);
     await withDevBanner(heading, options, async ([, failover], banner) => {
-      const text = await shell(failover);
+      const text = await shell(failover!);
       expect(/^orders +failed-over +unknown$/m.test(text), `${failover} printed:\n${text}`);
       await cli(['produce', 'orders', '-b', brokerIn(banner)], { input: 'local\n' });
       const found = await records(banner);
@@ -45,7 +44,6 @@ export async function run() {
     });
   } finally {
     await source.stop();
-    rmSync(data, { recursive: true, force: true });
   }
 }
 

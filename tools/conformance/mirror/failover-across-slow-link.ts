@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
-import { startCluster } from '../harness/cluster.ts';
+import { startCluster, type Cluster } from '../harness/cluster.ts';
 import { OperatedCluster, WITHIN_MS } from '../harness/health-findings/operated-cluster.ts';
 import {
   connectProducer,
@@ -13,6 +13,8 @@ import {
   startLoad,
   toAllPartitions,
   TRANSACTIONAL_ID,
+  type DistantCluster,
+  type DistantLoad,
 } from '../harness/mirror/distant-cluster.ts';
 import { failoverProblem } from '../harness/mirror/failed-over-replica.ts';
 import { expect, until, withDetails } from '../harness/process.ts';
@@ -35,13 +37,15 @@ const [EVENTS, PAYMENTS] = DISTANT_TOPICS;
 const OFFSETS = 40;
 
 /** Waits until each mirror partition has reached `endOf(topic, index)`, and returns their states by partition name. */
-function untilMirrored(standby: OperatedCluster, endOf) {
+function untilMirrored(standby: OperatedCluster, endOf: (topic: string, index: number) => number) {
   return until('the mirror to advance', 2 * WITHIN_MS, async () => {
     await delay(250);
     const request = { parent: 'mirrorLinks/prod' };
     const { mirrorPartitions = [] } = await standby.call('MirrorService/ListMirrorPartitions', request);
-    const all = mirrorPartitions.map((each) => ({ ...each, topic: each.topic.replace('topics/', '') }));
-    const reached = all.filter(({ topic, partitionIndex, endOffset }) => endOffset >= endOf(topic, partitionIndex));
+    const all = mirrorPartitions.map((each) => ({ ...each, topic: each.topic!.replace('topics/', '') }));
+    const reached = all.filter(
+      ({ topic, partitionIndex, endOffset }) => Number(endOffset) >= endOf(topic, partitionIndex!),
+    );
     if (reached.length < DISTANT_TOPICS.length * DISTANT_PARTITIONS.length) return undefined;
     return Object.fromEntries(all.map((each) => [`${each.topic}-${each.partitionIndex}`, each]));
   });
@@ -53,22 +57,30 @@ async function killAndRestart(standby: OperatedCluster, brokerId: number) {
   await standby.cluster.inEveryIsr(PAYMENTS, brokerId, WITHIN_MS);
 }
 
-async function expectReadOnly({ bootstrap }) {
+async function expectReadOnly({ bootstrap }: Cluster) {
   const producer = await connectProducer(bootstrap);
-  const error = await producer.send(toAllPartitions(EVENTS, 'too-early')).catch((thrown) => thrown);
+  const error: { type?: string; cause?: { type?: string } } = await producer
+    .send(toAllPartitions(EVENTS, 'too-early'))
+    .catch((thrown) => thrown);
   await producer.disconnect();
   expect((error.cause ?? error).type === 'POLICY_VIOLATION', `a write to the mirror ended with: ${error}`);
 }
 
 /** `mirrored` has the state of each partition before the source was destroyed. */
-async function expectPrefixes(source, { cluster }, mirrored) {
+async function expectPrefixes(
+  source: DistantCluster,
+  { cluster }: OperatedCluster,
+  mirrored: Awaited<ReturnType<typeof untilMirrored>>,
+) {
   for (const [partition, { endOffset }] of Object.entries(mirrored)) {
     for (const id of cluster.ids('broker')) {
       const replica = join(cluster.data, `broker-${id}`, partition);
-      const directories = { source: source.directoryOf(partition), replica, endOffsetMin: Number(endOffset) };
-      await until('the followers', WITHIN_MS, () => failoverProblem(directories) === undefined).catch((error) => {
-        throw withDetails(error, `${failoverProblem(directories)}`);
-      });
+      const directories = { source: source.directoryOf(partition)!, replica, endOffsetMin: Number(endOffset) };
+      await until('the followers', WITHIN_MS, () => failoverProblem(directories) === undefined).catch(
+        (error: Error) => {
+          throw withDetails(error, `${failoverProblem(directories)}`);
+        },
+      );
     }
   }
 }
@@ -96,14 +108,14 @@ async function expectNoHangingTransaction(standby: OperatedCluster) {
   }
 }
 
-async function exercise(source, standby: OperatedCluster, load, note: Note) {
+async function exercise(source: DistantCluster, standby: OperatedCluster, load: DistantLoad, note: Note) {
   const link = ['--source', source.slowBootstrap, '--topics', '.*', '--replication-factor', '3'];
   await standby.milena(['mirror', 'create', 'prod', ...link]);
   const early = await untilMirrored(standby, () => OFFSETS);
   await expectReadOnly(standby.cluster);
-  await killAndRestart(standby, early[`${PAYMENTS}-0`].leaderId);
+  await killAndRestart(standby, early[`${PAYMENTS}-0`]!.leaderId!);
   const ends = await load.leaveTransactionOpen();
-  const endOf = (topic: string, index: number) => Math.max(2 * OFFSETS, topic === PAYMENTS ? ends[index] : 0);
+  const endOf = (topic: string, index: number) => Math.max(2 * OFFSETS, topic === PAYMENTS ? ends[index]! : 0);
   const mirrored = await untilMirrored(standby, endOf);
   expect(load.failure === undefined, `the load has failed: ${load.failure}`);
   await source.destroy();
@@ -111,7 +123,7 @@ async function exercise(source, standby: OperatedCluster, load, note: Note) {
   const report = await standby.milena(['mirror', 'failover', 'prod']);
   note(`failover took ${Math.round(performance.now() - startMs)} ms: ${report.trim().replaceAll(/\s+/g, ' ')}`);
   // The next leader must abort the transactions again only if the markers are lost.
-  await killAndRestart(standby, mirrored[`${PAYMENTS}-0`].leaderId);
+  await killAndRestart(standby, mirrored[`${PAYMENTS}-0`]!.leaderId!);
   await expectPrefixes(source, standby, mirrored);
   await expectNoHangingTransaction(standby);
 }

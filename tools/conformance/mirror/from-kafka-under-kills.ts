@@ -1,6 +1,8 @@
+import type { PartitionMetadata } from 'kafkajs';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { untilStatus, withLinkedClusters, type LinkedClusters } from '../harness/mirror/linked-clusters.ts';
 import { moveApplications } from '../harness/mirror/move-applications.ts';
+import type { SourceKafka } from '../harness/mirror/source-kafka.ts';
 import type { Workload } from '../harness/mirror/workload.ts';
 
 export const title =
@@ -18,16 +20,16 @@ export const covers = [
 
 const REJOIN_WITHIN_MS = 180_000;
 
-async function sourcePartitions(source) {
-  return (await source.admin.fetchTopicMetadata({ topics: ['payments'] })).topics[0].partitions;
+async function sourcePartitions(source: SourceKafka) {
+  return (await source.admin.fetchTopicMetadata({ topics: ['payments'] })).topics[0]!.partitions;
 }
 
 /** Kills the leaders of one partition on both sides at once. The mirror must advance before they return. */
 async function killLeaders(clusters: LinkedClusters, workload: Workload, partition: number) {
   const { source, cluster } = clusters;
-  const { leader } = (await sourcePartitions(source)).find(({ partitionId }) => partitionId === partition);
-  const { leaderId } = (await clusters.partitions('payments'))[partition];
-  const node = source.nodes[leader - 1];
+  const { leader } = (await sourcePartitions(source)).find(({ partitionId }) => partitionId === partition)!;
+  const leaderId = (await clusters.partitions('payments'))[partition]!.leaderId!;
+  const node = source.nodes[leader - 1]!;
   await Promise.all([node.kill(), cluster.kill9('broker', leaderId)]);
   await workload.advances('acked');
   await clusters.untilMirrored('payments');
@@ -35,7 +37,7 @@ async function killLeaders(clusters: LinkedClusters, workload: Workload, partiti
   await node.start();
   await node.isReady();
   await cluster.inEveryIsr('payments', leaderId, REJOIN_WITHIN_MS);
-  const isInSync = (partitions) => partitions.every(({ isr }) => isr.length === 3);
+  const isInSync = (partitions: readonly PartitionMetadata[]) => partitions.every(({ isr }) => isr.length === 3);
   await untilStatus('the ISRs of the source', () => sourcePartitions(source), isInSync);
 }
 

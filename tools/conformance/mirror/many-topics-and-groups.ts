@@ -3,8 +3,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
 import type { Note } from '../harness/case-context.ts';
+import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
 import { startCluster, type Cluster } from '../harness/cluster.ts';
 import { RecordingKafkaClient } from '../harness/differential/kafka-protocol/recording-kafka-client.ts';
+import type { LinkStatus } from '../harness/mirror/linked-clusters.ts';
 import { expect, until } from '../harness/process.ts';
 import { administer } from '../harness/tiered-storage/restore.ts';
 
@@ -59,8 +61,8 @@ async function fill(source: Cluster) {
 export async function run(note: Note) {
   const layout = { controllers: 1, brokers: 1 };
   const source = await startCluster(layout);
-  let cluster;
-  const timed = async (what: string, work) => {
+  let cluster: Cluster | undefined;
+  const timed = async (what: string, work: () => Promise<unknown>) => {
     const startMs = performance.now();
     await work();
     note(`${what}: ${Math.round(performance.now() - startMs)} ms`);
@@ -69,9 +71,9 @@ export async function run(note: Note) {
     await fill(source);
     cluster = await startCluster({ ...layout, brokers: 2, gateways: 1 });
     const call = gatewayCaller(cluster);
-    const mirror = (...args: string[]) => administer(cluster, ['mirror', ...args], { timeoutMs: 600_000 });
-    const link = async () => (await call('MirrorService/GetMirrorLink', { name: 'mirrorLinks/prod' })).mirrorLink;
-    const untilLink = (what: string, condition) =>
+    const mirror = (...args: string[]) => administer(cluster!, ['mirror', ...args], { timeoutMs: 600_000 });
+    const link = async () => (await call('MirrorService/GetMirrorLink', { name: 'mirrorLinks/prod' })).mirrorLink!;
+    const untilLink = (what: string, condition: (link: LinkStatus) => boolean) =>
       timed(what, () => until(what, 300_000, async () => condition(await delay(1_000).then(link))));
 
     await mirror('create', 'prod', '--source', source.bootstrap, '--topics', 't.*');
@@ -81,8 +83,10 @@ export async function run(note: Note) {
       await untilLink(round, ({ lastSyncTime }) => lastSyncTime !== before.lastSyncTime);
     }
     await timed('verify', async () => {
-      const { groupOffsets } = JSON.parse((await mirror('verify', 'prod', '-o', 'json')).stdout);
-      expect(groupOffsets.groupCount === COUNT, `verify compared ${JSON.stringify(groupOffsets)}`);
+      const { groupOffsets }: CliOutputs['mirror verify'] = JSON.parse(
+        (await mirror('verify', 'prod', '-o', 'json')).stdout,
+      );
+      expect(groupOffsets!.groupCount === COUNT, `verify compared ${JSON.stringify(groupOffsets)}`);
     });
     await timed('promote', () => mirror('promote', 'prod'));
     const { state, readOnlyTopicCount = 0 } = await link();

@@ -1,7 +1,11 @@
 import { deepStrictEqual, match, rejects } from 'node:assert/strict';
-import { startDocumentedCluster, withWorkDirectory } from '../harness/mirror/documented-cluster.ts';
-import { PAGE, preparePage, writeToKafka } from '../harness/mirror/migration-page.ts';
-import { startSourceKafka } from '../harness/mirror/source-kafka.ts';
+import {
+  startDocumentedCluster,
+  withWorkDirectory,
+  type DocumentedCluster,
+} from '../harness/mirror/documented-cluster.ts';
+import { PAGE, preparePage, writeToKafka, type MigrationSetup } from '../harness/mirror/migration-page.ts';
+import { startSourceKafka, type SourceKafka } from '../harness/mirror/source-kafka.ts';
 import { pageRunner } from '../harness/page-commands.ts';
 import { expect, until } from '../harness/process.ts';
 
@@ -20,7 +24,7 @@ export const covers = [
 const ANY = 1;
 
 /** Gives Kafka three records, of which the group `billing` has read two, and takes the link's ACLs away. */
-async function prepareKafka(source) {
+async function prepareKafka(source: SourceKafka) {
   const any = { resourceType: ANY, resourcePatternType: ANY, operation: ANY, permissionType: ANY };
   await source.admin.deleteAcls({ filters: [any] });
   await source.cli(['topic', 'create', 'orders', '--partitions', '1']);
@@ -31,7 +35,7 @@ async function prepareKafka(source) {
 }
 
 /** Runs the commands of the general page about mirror topics in their order, and removes the copy again. */
-async function tryEveryCommand(options, target) {
+async function tryEveryCommand(options: ReturnType<typeof preparePage>, target: DocumentedCluster) {
   const { step, expectAllRun } = pageRunner('operate/mirror-topics.md', options);
   await step(/mirror create/);
   await target.untilMirrored('prod', 'orders', 3);
@@ -42,7 +46,7 @@ async function tryEveryCommand(options, target) {
   await target.json('topic', 'delete', 'orders');
 }
 
-async function migrate({ source, target, directory }) {
+async function migrate({ source, target, directory }: MigrationSetup) {
   const options = preparePage({ source, target, directory });
   const { step, expectAllRun } = pageRunner(PAGE, options);
   await step(/kafka-configs/);
@@ -85,7 +89,7 @@ async function migrate({ source, target, directory }) {
   await writeToKafka(source, directory);
   await until('the report of the late record', 60_000, async () => {
     const { mirrorTopics } = await target.json('mirror', 'describe', 'prod');
-    return mirrorTopics[0].lateOffsetCount === '1';
+    return mirrorTopics[0]!.lateOffsetCount === '1';
   });
   match(await step(/cluster health/, 4), /beyond the cutover/);
   await step(/^milena mirror delete/);

@@ -1,7 +1,7 @@
 import { deepStrictEqual, match, rejects } from 'node:assert/strict';
 import { startDocumentedCluster, withWorkDirectory } from '../harness/mirror/documented-cluster.ts';
-import { PAGE, preparePage, writeToKafka } from '../harness/mirror/migration-page.ts';
-import { startSourceKafka } from '../harness/mirror/source-kafka.ts';
+import { PAGE, preparePage, writeToKafka, type MigrationSetup } from '../harness/mirror/migration-page.ts';
+import { startSourceKafka, type SourceAccess } from '../harness/mirror/source-kafka.ts';
 import { pageRunner } from '../harness/page-commands.ts';
 
 export const title =
@@ -11,7 +11,7 @@ export const tier = 'rotation';
 export const timeoutMs = 480_000;
 export const covers = ['docs/migrate/live-from-apache-kafka.md'];
 
-async function fromOpenKafka({ source, target, directory }) {
+async function fromOpenKafka({ source, target, directory }: MigrationSetup) {
   const { step } = pageRunner(PAGE, preparePage({ source, target, directory }));
   await source.cli(['acl', 'allow', 'billing', 'WRITE', 'topic', 'payments']);
   await step(/kafka-configs/);
@@ -34,7 +34,7 @@ async function fromOpenKafka({ source, target, directory }) {
   for (const topic of ['orders', 'payments']) await target.json('topic', 'delete', topic);
 }
 
-async function withoutAuthorizer({ source, target, directory }) {
+async function withoutAuthorizer({ source, target, directory }: MigrationSetup) {
   const options = preparePage({ source, target, directory });
   const { step } = pageRunner(PAGE, options);
   await step(/kafka-configs/);
@@ -51,7 +51,7 @@ export function run() {
   return withWorkDirectory(async (directory, atEnd) => {
     const target = await startDocumentedCluster('milena', directory);
     atEnd(() => target.cluster.stop());
-    const migrateFrom = async (access: string, migrate) => {
+    const migrateFrom = async (access: SourceAccess, migrate: (setup: MigrationSetup) => Promise<void>) => {
       const source = await startSourceKafka({ access });
       try {
         for (const topic of ['orders', 'payments']) await source.cli(['topic', 'create', topic, '--partitions', '1']);

@@ -18,8 +18,9 @@ export const covers = [
 const CANARY = '__amazon_msk_canary';
 const BLOCKERS = ['ACLS_UNREADABLE', 'DURABILITY_REDUCED', 'PLATFORM_TOPIC', 'SCHEMAS_LEFT_BEHIND', 'TOPIC_NAME_TAKEN'];
 
-const local = ({ cluster }, words: string) => administer(cluster, words.split(' '));
-const codesIn = ({ stderr }) => [...stderr.matchAll(/\[([A-Z_]+)\]/g)].map(([, code]) => code).sort();
+const local = ({ cluster }: LinkedClusters, words: string) => administer(cluster, words.split(' '));
+const codesIn = ({ stderr }: { stderr: string }) =>
+  [...stderr.matchAll(/\[([A-Z_]+)\]/g)].map(([, code]) => code).sort();
 
 async function create(linked: LinkedClusters) {
   const { source } = linked;

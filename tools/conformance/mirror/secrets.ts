@@ -1,18 +1,18 @@
 import { deepStrictEqual, match, rejects } from 'node:assert/strict';
 import { createPrivateKey, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { globSync, mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { monitorPage } from '../harness/clients/metrics-page.ts';
 import { withLinkedClusters, type LinkedClusters } from '../harness/mirror/linked-clusters.ts';
+import type { SourceKafka } from '../harness/mirror/source-kafka.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { readProperties, writeProperties } from '../harness/properties.ts';
 import { administer, backUp } from '../harness/tiered-storage/restore.ts';
 import { startDirectoryStore } from '../harness/tiered-storage/test-store.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title =
   "a link's password and private key are in the metadata log, and in no other file, response or trace";
@@ -41,27 +41,29 @@ function filesIn(directory: string) {
 }
 
 /** Writes client properties with a client certificate and an encrypted key, and a copy with a wrong password. */
-function writeSourceConfigs(source, directory: string) {
+function writeSourceConfigs(source: SourceKafka, directory: string) {
   const pem = readFileSync(source.certificateFile, 'utf8');
   const passphrase = randomUUID();
   const wrongPassword = randomUUID();
   const key = createPrivateKey(pem);
   const encrypted = key.export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase });
-  const [keystore, right, wrong] = ['client.pem', 'right', 'wrong'].map((name) => join(directory, name));
+  const keystore = join(directory, 'client.pem');
+  const right = join(directory, 'right');
+  const wrong = join(directory, 'wrong');
   writeFileSync(keystore, `${encrypted}${pem.slice(pem.indexOf('-----BEGIN CERTIFICATE'))}`);
   const store = { 'ssl.keystore.type': 'PEM', 'ssl.keystore.location': keystore, 'ssl.key.password': passphrase };
   writeProperties(right, { ...readProperties(source.configFile), ...store });
   writeFileSync(wrong, readFileSync(right, 'utf8').replace(source.password, wrongPassword));
-  const keyLine = `${key.export({ type: 'pkcs8', format: 'pem' })}`.split('\n')[1];
+  const keyLine = `${key.export({ type: 'pkcs8', format: 'pem' })}`.split('\n')[1]!;
   return { right, wrong, stored: [source.password, keyLine], neverStored: [passphrase, wrongPassword] };
 }
 
 /**
  * Takes a link through its states and its errors, and returns all that the CLI and the admin API have returned.
  */
-async function operate(clusters: LinkedClusters, { right, wrong }) {
+async function operate(clusters: LinkedClusters, { right, wrong }: { right: string; wrong: string }) {
   const { source } = clusters;
-  const outputs = {};
+  const outputs: Record<string, string> = {};
   const mirror = async (words: string, exitCode?: number) =>
     (outputs[words] = JSON.stringify(await clusters.mirror(words, exitCode)));
   const create = (file: string) => `create --source ${source.secureBootstrap} --source-config ${file} --topics orders`;
@@ -78,14 +80,15 @@ async function operate(clusters: LinkedClusters, { right, wrong }) {
 
   // The stored password must not go to an address that a caller chooses without knowing it.
   const { name, settings } = await clusters.link();
-  const update = (connection) => clusters.call('MirrorService/UpdateMirrorLink', { name, settings: { connection } });
-  await rejects(update({ ...settings.connection, bootstrapServers: ['127.0.0.1:1'] }), /INVALID_ARGUMENT.*password/s);
-  const sasl = { ...settings.connection.sasl, password: source.password };
+  const update = (connection: object) =>
+    clusters.call('MirrorService/UpdateMirrorLink', { name, settings: { connection } });
+  await rejects(update({ ...settings!.connection!, bootstrapServers: ['127.0.0.1:1'] }), /INVALID_ARGUMENT.*password/s);
+  const sasl = { ...settings!.connection!.sasl, password: source.password };
   const invalid = {
     'an invalid key': {
-      ...settings.connection,
+      ...settings!.connection!,
       sasl,
-      tls: { ...settings.connection.tls, privateKeyPem: source.password },
+      tls: { ...settings!.connection!.tls, privateKeyPem: source.password },
     },
     'an invalid mechanism': { bootstrapServers: ['127.0.0.1:1'], sasl: { ...sasl, mechanism: 'NONE' } },
     'a password of the wrong type': {
@@ -94,17 +97,19 @@ async function operate(clusters: LinkedClusters, { right, wrong }) {
     },
   };
   for (const [what, connection] of Object.entries(invalid))
-    await rejects(update(connection), ({ message }) => Boolean((outputs[what] = message)));
+    await rejects(update(connection), ({ message }: Error) => Boolean((outputs[what] = message)));
 
   await source.cli(['user', 'set', 'mirror', '--password-stdin'], randomUUID());
-  await source.nodes[0].kill();
-  await source.nodes[0].start();
-  outputs.failing = JSON.stringify(await clusters.untilLink(({ errorMessage }) => /authenticat/i.test(errorMessage)));
+  await source.nodes[0]!.kill();
+  await source.nodes[0]!.start();
+  outputs.failing = JSON.stringify(
+    await clusters.untilLink(({ errorMessage = '' }) => /authenticat/i.test(errorMessage)),
+  );
   return outputs;
 }
 
 /** Returns what an operator can collect from the cluster, by source. */
-async function collect({ cluster }, directory: string) {
+async function collect({ cluster }: LinkedClusters, directory: string) {
   const log = join(cluster.data, `controller-${cluster.ids('controller')[0]}`);
   const now = new Date().toISOString();
   const commands = [
@@ -115,7 +120,7 @@ async function collect({ cluster }, directory: string) {
     ...['metadata dump', `metadata at ${now}`].flatMap((each) => [each, `${each} -o json`, `${each} ${log} -o json`]),
     `debug bundle ${join(directory, 'bundle.tar.gz')}`,
   ];
-  const outputs = {};
+  const outputs: Record<string, string> = {};
   for (const words of commands) {
     const { stdout, stderr } = await administer(cluster, words.split(' '), { anyExit: true });
     expect(stdout !== '', `milena ${words} printed nothing: ${stderr}`);
@@ -129,9 +134,12 @@ async function collect({ cluster }, directory: string) {
   return { ...outputs, ...filesIn(bundle) };
 }
 
-async function check(clusters: LinkedClusters, { store, seen }) {
+async function check(
+  clusters: LinkedClusters,
+  { store, seen }: { store: ReturnType<typeof startDirectoryStore>; seen: { log: string; traces: string } },
+) {
   const { cluster, source } = clusters;
-  const directory = mkdtempSync(join(tmpdir(), 'milena-link-secrets-'));
+  const directory = temporaryDirectory('milena-link-secrets');
   const configs = writeSourceConfigs(source, directory);
   const outputs = { ...(await operate(clusters, configs)), ...(await collect(clusters, directory)) };
   await backUp(cluster);
@@ -162,10 +170,12 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const store = startDirectoryStore();
   const seen = { log: '', traces: '' };
   const collector = createServer((request, response) =>
-    request.on('data', (chunk) => (seen.traces += chunk)).on('end', () => response.end()),
+    request.on('data', (chunk: Buffer) => (seen.traces += chunk)).on('end', () => response.end()),
   );
   await once(collector.listen(0, '127.0.0.1'), 'listening');
-  const { port } = collector.address() as AddressInfo;
+  const address = collector.address();
+  expect(typeof address === 'object' && address !== null, 'the collector has no port');
+  const { port } = address;
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${port}`, MILENA_LOG_LEVEL: 'debug' };
   // Without an encryption key, the objects of a backup can be searched.
   const cluster = store.clusterOptions({ env, log: (chunk) => (seen.log += chunk) });

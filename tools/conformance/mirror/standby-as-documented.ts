@@ -5,9 +5,17 @@ import {
   startDocumentedCluster,
   withWorkDirectory,
   writeLinkProperties,
+  type DocumentedCluster,
 } from '../harness/mirror/documented-cluster.ts';
 import { pageRunner } from '../harness/page-commands.ts';
 import { expect, until } from '../harness/process.ts';
+
+interface Setup {
+  primary: DocumentedCluster;
+  standby: DocumentedCluster;
+  step: ReturnType<typeof pageRunner>['step'];
+  directory: string;
+}
 
 export const title =
   'the commands of docs/operate/standby-cluster.md fail over between two secured clusters, save the lost records, and fail back';
@@ -22,13 +30,13 @@ const PASSWORD = 'the-password-of-the-link';
 const CUTOVER = 1_200;
 
 /** Expects the group `billing` to read exactly these `offset=value` pairs next. */
-async function expectNext(side, records: string[]) {
+async function expectNext(side: DocumentedCluster, records: string[]) {
   const args = ['consume', 'orders', '--group', 'billing', '--count', `${records.length}`, '-f', '%o=%v '];
   const read = await side.asApplication(args);
   expect(read.trim() === records.join(' '), `the group read ${read} instead of ${records}`);
 }
 
-async function setUp({ primary, standby, step }) {
+async function setUp({ primary, standby, step }: Setup) {
   await primary.json('topic', 'create', 'orders', '--partitions', '1');
   await primary.json('acl', 'allow', 'billing', 'READ,WRITE', 'topic', 'orders');
   await primary.json('acl', 'allow', 'billing', 'READ', 'group', 'billing');
@@ -43,7 +51,7 @@ async function setUp({ primary, standby, step }) {
   await step(/mirror verify/);
 }
 
-async function failOver({ primary, standby, step, directory }) {
+async function failOver({ primary, standby, step, directory }: Setup) {
   // The pause stands for the lag that a standby has when its primary is lost.
   await standby.json('mirror', 'pause', 'from-primary');
   await primary.asApplication(['produce', 'orders'], 'lost-1\nlost-2\n');
@@ -57,7 +65,7 @@ async function failOver({ primary, standby, step, directory }) {
   await expectNext(standby, ['1199=old', '1200=new-1']);
 }
 
-async function failBack({ primary, step, directory }) {
+async function failBack({ primary, step, directory }: Setup) {
   primary.cluster.restart('broker', 1);
   const readFirst = () => primary.asApplication(['consume', 'orders', '--count', '1']).catch(() => false);
   await until('the former primary to serve its records', 60_000, readFirst);
@@ -66,7 +74,8 @@ async function failBack({ primary, step, directory }) {
   const values = lost
     .trimEnd()
     .split('\n')
-    .map((line) => JSON.parse(line).value);
+    .map((line): { value: string } => JSON.parse(line))
+    .map(({ value }) => value);
   expect(values.join() === 'lost-1,lost-2', `the saved records are ${lost}`);
   await step(/mirror delete/);
   await step(/mirror create from-standby/);

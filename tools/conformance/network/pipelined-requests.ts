@@ -24,8 +24,8 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   try {
     await milenaJson('topic', 'create', topic, '--partitions', '1', '--bootstrap-server', cluster.bootstrap);
     socket = await connectToBroker(cluster.bootstrap);
-    const received = [];
-    socket.on('data', (chunk) => received.push(chunk));
+    const received: Buffer[] = [];
+    socket.on('data', (chunk: Buffer) => received.push(chunk));
     socket.write(fetchRequest(0, topic, fetchWaitMs));
     for (let id = 1; id <= requests; id += 1) {
       await delay(1);

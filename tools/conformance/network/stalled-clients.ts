@@ -1,6 +1,9 @@
+import type { Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
+import type { Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
+import type { Producer } from 'kafkajs';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
@@ -34,14 +37,14 @@ const leftMib = 150;
 const tlsMibPerConnection = 0.5;
 
 /** 64 MB in lines of 64 KB. */
-function fill(stdin) {
+function fill(stdin: Writable) {
   const line = `${'x'.repeat(64_000)}\n`;
   for (let index = 0; index < 1_000; index += 1) stdin.write(line);
   stdin.end();
 }
 
 /** Produces records one at a time for `durationMs`, and returns the latency of each in ms. */
-async function produceFor(producer, durationMs: number) {
+async function produceFor(producer: Producer, durationMs: number) {
   const took = [];
   for (const end = performance.now() + durationMs; performance.now() < end; await delay(20)) {
     const began = performance.now();
@@ -62,14 +65,14 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     ...kafkajsSecurity(),
   });
   const producer = kafka.producer();
-  const stalled = [];
+  const stalled: Socket[] = [];
   const tlsMib = clientCredentials() === undefined ? 0 : 2 * clients * tlsMibPerConnection;
   try {
     await milenaJson('topic', 'create', topic, '--partitions', `${partitions}`, '--bootstrap-server', bootstrap);
     await produceLines(bootstrap, topic, fill, { batchRecords: 10 });
     await producer.connect();
     const idleTook = await produceFor(producer, 3_000);
-    const memory = () => footprint(cluster.pid('broker', cluster.ids('broker')[0])).rssMib;
+    const memory = () => footprint(cluster.pid('broker', cluster.ids('broker')[0]!)).rssMib;
     const idleMib = memory();
     let mostMib = 0;
     const watch = setInterval(() => (mostMib = Math.max(mostMib, memory())), 50);

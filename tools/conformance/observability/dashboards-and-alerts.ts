@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parse } from 'yaml';
 import { brokenLinks } from '../../tidy/links.ts';
@@ -10,13 +11,31 @@ import { metadataOf, produceLines, readSome } from '../harness/clients/kcat.ts';
 import { OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
 import { startMilenaSource } from '../harness/mirror/milena-source.ts';
 import { prometheusProgram } from '../harness/prerequisites.ts';
-import { expect, run as runProgram, until } from '../harness/process.ts';
+import { expect, run as runProgram, until, type RunOptions } from '../harness/process.ts';
 import { monitoringFile, startPrometheus } from '../harness/prometheus.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
 import { startSecuredNode } from '../harness/secured/secured-node.ts';
 import { makeSecurityDirectory } from '../harness/secured/security-directory.ts';
 import { startDirectoryStore } from '../harness/tiered-storage/test-store.ts';
 import { createTieredTopic } from '../harness/tiered-storage/tiered-topic.ts';
+
+type Prometheus = Awaited<ReturnType<typeof startPrometheus>>;
+
+interface AlertRules {
+  groups: { rules: { alert: string; expr: string; annotations: { runbook_url?: string } }[] }[];
+}
+
+interface AlertTests {
+  tests: {
+    input_series: { series: string }[];
+    promql_expr_test: [{ expr: string; exp_samples: { labels: string }[] }];
+  }[];
+}
+
+interface Dashboard {
+  panels: { targets: { expr: string }[] }[];
+  templating: { list: { type: string; query: string }[] };
+}
 
 export const title =
   'the alert rules pass their tests and link to runbooks; in a real Prometheus every dashboard query returns data and every metric of an alert exists';
@@ -32,17 +51,21 @@ export const covers = [
 const topic = 'orders';
 const tieredTopic = 'archive';
 /** The topic that a dashboard shows, if it is not `topic`. */
-const topicOfDashboard = { 'tiered-storage.json': tieredTopic };
+const topicOfDashboard: Record<string, string> = { 'tiered-storage.json': tieredTopic };
 const group = 'billing';
 const records = 100;
 const read = (path: string) => readFileSync(path, 'utf8');
-const alerts = () => parse(read(monitoringFile('prometheus', 'alerts.yaml'))).groups.flatMap(({ rules }) => rules);
+
+function alerts() {
+  const { groups }: AlertRules = parse(read(monitoringFile('prometheus', 'alerts.yaml')));
+  return groups.flatMap(({ rules }) => rules);
+}
 
 async function rulesAreTested() {
   const testFile = monitoringFile('prometheus', 'alerts.test.yaml');
   await runProgram(prometheusProgram('promtool'), ['check', 'config', monitoringFile('prometheus', 'prometheus.yaml')]);
   await runProgram(prometheusProgram('promtool'), ['test', 'rules', testFile]);
-  const { tests } = parse(read(testFile), { maxAliasCount: -1 });
+  const { tests }: AlertTests = parse(read(testFile), { maxAliasCount: -1 });
   for (const { alert, annotations } of alerts()) {
     const isTested = tests.some(
       ({ input_series: input, promql_expr_test: [{ expr, exp_samples: firing }] }) =>
@@ -62,19 +85,19 @@ async function rulesAreTested() {
 /** The queries of all panels and variables, with Grafana's variables replaced. */
 function dashboardQueries() {
   return readdirSync(monitoringFile('grafana', 'dashboards')).flatMap((name) => {
-    const values = {
+    const values: Record<string, string> = {
       $job: 'milena.*',
       $topic: topicOfDashboard[name] ?? topic,
       $group: group,
       $link: 'prod',
       $__rate_interval: '1m',
     };
-    const { panels, templating } = JSON.parse(read(monitoringFile('grafana', 'dashboards', name)));
+    const { panels, templating }: Dashboard = JSON.parse(read(monitoringFile('grafana', 'dashboards', name)));
     const ofVariables = templating.list
       .filter(({ type }) => type === 'query')
       .map(({ query }) => query.replace(/^label_values\((.*), (\w+)\)$/, 'count_values("n", $1) by ($2)'));
     const ofPanels = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr));
-    return [...ofVariables, ...ofPanels].map((query) => query.replace(/\$\w+/g, (variable) => values[variable]));
+    return [...ofVariables, ...ofPanels].map((query) => query.replace(/\$\w+/g, (variable) => values[variable]!));
   });
 }
 
@@ -82,7 +105,7 @@ function dashboardQueries() {
 const supervisorMetric = 'milena_supervised_broker_up';
 
 const alertMetrics = () =>
-  [...new Set(alerts().flatMap(({ expr }) => expr.match(/\b(?:up\b|(?:kafka|milena|nodejs|process)_\w+)/g)))].filter(
+  [...new Set(alerts().flatMap(({ expr }) => expr.match(/\b(?:up\b|(?:kafka|milena|nodejs|process)_\w+)/g)!))].filter(
     (name) => name !== supervisorMetric,
   );
 
@@ -114,32 +137,32 @@ async function tieredTraffic(cluster: Cluster) {
   await createTieredTopic(cluster, tieredTopic, { configs });
   await produceLines(bootstrap, tieredTopic, (stdin) => stdin.end('record\n'.repeat(records)));
   await until('the records to be only in the object store', 60_000, async () => {
-    const [{ partitions }] = await milenaJson('topic', 'describe', tieredTopic, '-b', bootstrap);
-    return Number(partitions[0].tiering?.localStartOffset) === records;
+    const { partitions } = (await milenaJson('topic', 'describe', tieredTopic, '-b', bootstrap))[0]!;
+    return Number(partitions[0]!.tiering?.localStartOffset) === records;
   });
   await readSome(bootstrap, tieredTopic, records);
 }
 
 /** Produces and consumes, commits one transaction, leaves one open, and causes a request error. */
-async function traffic({ bootstrap }, cleanups) {
+async function traffic({ bootstrap }: Cluster, cleanups: (() => unknown)[]) {
   await milenaJson('topic', 'create', topic, '--partitions', '3', '--replication-factor', '3', '-b', bootstrap);
   await produceLines(bootstrap, topic, (stdin) => stdin.end('record\n'.repeat(records)));
   const member = startMember('kcat', { bootstrap, topic, group });
   cleanups.push(() => member.kill());
   await until('the group to read everything', 60_000, () => member.records.length >= records);
-  const transaction = (id: string, input) => {
+  const transaction = (id: string, input: RunOptions['input']) => {
     const properties = ['-X', `transactional.id=${id}`, '-X', 'transaction.timeout.ms=300000'];
     return runProgram('kcat', ['-b', bootstrap, '-P', '-t', topic, '-m', '60', ...properties], { input, timeoutMs });
   };
   await transaction('committed', 'record\n');
-  let input;
+  let input: Writable;
   const open = transaction('open', (stdin) => (input = stdin).write('record\n'.repeat(2_000))).catch(() => undefined);
   cleanups.push(() => (input.end(), open));
   await metadataOf(bootstrap, 'not a topic name');
 }
 
 /** Repeats the queries until each has returned a number once, because a rate needs two scrapes. */
-async function allReturnData(prometheus, queries) {
+async function allReturnData(prometheus: Prometheus, queries: readonly string[]) {
   const deadline = performance.now() + 60_000;
   const empty = new Set(queries);
   while (empty.size > 0) {
@@ -152,7 +175,7 @@ async function allReturnData(prometheus, queries) {
   }
 }
 
-async function rulesAreHealthy(prometheus) {
+async function rulesAreHealthy(prometheus: Prometheus) {
   const rules = (await prometheus.api('rules')).groups.flatMap((each) => each.rules);
   expect(rules.length === alerts().length, `Prometheus loaded ${rules.length} rules`);
   for (const { name, health, lastError, state, labels } of rules) {
@@ -163,7 +186,7 @@ async function rulesAreHealthy(prometheus) {
 
 export async function run(note: Note) {
   await rulesAreTested();
-  const cleanups = [];
+  const cleanups: (() => unknown)[] = [];
   try {
     const store = startDirectoryStore();
     cleanups.push(store.stop);

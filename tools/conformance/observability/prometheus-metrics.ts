@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ProcessRole } from '@milena/model';
 import type { Note } from '../harness/case-context.ts';
 import { root, startCluster, type Cluster } from '../harness/cluster.ts';
 import { adminCallers, runGrpcurl } from '../harness/clients/admin-callers.ts';
@@ -13,6 +14,8 @@ import { expect, until } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
 import { startDirectoryStore } from '../harness/tiered-storage/test-store.ts';
 import { createTieredTopic } from '../harness/tiered-storage/tiered-topic.ts';
+
+type MetricsPage = Awaited<ReturnType<typeof scrapeAll>>[number];
 
 export const title =
   '/metrics of every process passes the Prometheus linter and matches docs/reference/metrics.md; /healthz and /readyz succeed';
@@ -31,7 +34,7 @@ const group = 'measurers';
 const partitions = 12;
 const records = 100;
 /** The process roles that each heading of docs/reference/metrics.md applies to. */
-const rolesOf = {
+const rolesOf: Record<string, ProcessRole[]> = {
   Broker: ['broker'],
   Groups: ['broker'],
   'Tiered storage': ['broker'],
@@ -58,13 +61,13 @@ const conditional = new Set([
 
 /** Names of the document's tables, by heading. */
 function documented() {
-  const names = new Map();
-  let heading;
+  const names = new Map<string | undefined, string[]>();
+  let heading: string | undefined;
   for (const line of readFileSync(join(root, 'docs', 'reference', 'metrics.md'), 'utf8').split('\n')) {
     heading = /^#+ (.*)$/.exec(line)?.[1] ?? heading;
     const [, cell] = /^\| *(`[^|]*) *\|/.exec(line) ?? [];
     if (cell === undefined) continue;
-    const inCell = [...cell.matchAll(/`(\w+)`/g)].map(([, name]) => name);
+    const inCell = [...cell.matchAll(/`(\w+)`/g)].map(([, name]) => name!);
     names.set(heading, [...(names.get(heading) ?? []), ...inCell]);
   }
   return names;
@@ -74,9 +77,9 @@ function documented() {
  * Generates traffic for every metric: a topic, a tiered one, records, a consumer group, and ZooKeeper, admin and gRPC
  * calls. Clients that the caller must close are added to `open`.
  */
-async function traffic(cluster: Cluster, open) {
+async function traffic(cluster: Cluster, open: { kill: () => void }[]) {
   const [gateway] = cluster.ids('gateway');
-  const call = adminCallers.grpcurl({ grpc: cluster.listener('gateway', gateway, 'GRPC') });
+  const call = adminCallers.grpcurl({ grpc: cluster.listener('gateway', gateway!, 'GRPC') });
   await call('TopicService/CreateTopic', {
     topic: { name: `topics/${topic}`, partitionCount: 3, replicationFactor: 3 },
   });
@@ -92,7 +95,7 @@ async function traffic(cluster: Cluster, open) {
   for (const schema of ['"string"', 'invalid'])
     await registryCalls(cluster)('POST', `/subjects/${topic}/versions`, { schema });
   for (const { listeners } of cluster.ready.processes)
-    await runGrpcurl(listeners.CONTROLLER ?? listeners.INTERNAL ?? listeners.GRPC, 'list');
+    await runGrpcurl(listeners.CONTROLLER ?? listeners.INTERNAL ?? listeners.GRPC!, 'list');
   for (const id of cluster.ids('zookeeper')) {
     const kazoo = await startKazoo(cluster.listener('zookeeper', id, 'ZOOKEEPER'));
     open.push(kazoo);
@@ -106,7 +109,7 @@ async function scrapeAll(cluster: Cluster) {
   const pages = [];
   for (const { role, id } of cluster.ready.processes) {
     const name = `${role} ${id}`;
-    const page = await scrape(cluster.monitor(role, id)).catch((error) => {
+    const page = await scrape(cluster.monitor(role, id)).catch((error: Error) => {
       throw new Error(`/metrics of ${name}: ${error.message}`, { cause: error });
     });
     pages.push({ name, role, ...page });
@@ -115,22 +118,22 @@ async function scrapeAll(cluster: Cluster) {
 }
 
 /** A registry only opens streams to the controllers, so it may not have completed a call. */
-const lacks = ({ role, families }, name: string) =>
+const lacks = ({ role, families }: MetricsPage, name: string) =>
   !families.has(name) && !(role === 'registry' && name === 'rpc_client_call_duration_seconds');
 
-function namesExist(pages) {
-  const missing = [];
+function namesExist(pages: readonly MetricsPage[]) {
+  const missing: string[] = [];
   for (const [heading, all] of documented()) {
-    if (notHere.includes(heading)) continue;
+    if (notHere.includes(heading!)) continue;
     const names = all.filter((each) => !conditional.has(each));
     if (heading === everyProcess)
       for (const page of pages)
         missing.push(...names.filter((each) => lacks(page, each)).map((each) => `${each} (${page.name})`));
     else {
-      const roles = rolesOf[heading];
+      const roles = rolesOf[heading!];
       expect(roles !== undefined, `docs/reference/metrics.md has a heading this case does not know: ${heading}`);
       const pagesOfRoles = pages.filter(({ role }) => roles.includes(role));
-      const shown = (each) => pagesOfRoles.some(({ families }) => families.has(each));
+      const shown = (each: string) => pagesOfRoles.some(({ families }) => families.has(each));
       const unseen = names.filter((each) => !shown(each));
       missing.push(...unseen.map((each) => `${each} (${heading})`));
     }
@@ -139,7 +142,7 @@ function namesExist(pages) {
 }
 
 /** Checks that every exported Milena metric is documented. */
-function namesAreDocumented(pages) {
+function namesAreDocumented(pages: readonly MetricsPage[]) {
   const known = new Set([...documented().values()].flat());
   const shown = new Set(pages.flatMap(({ families }) => [...families.keys()]));
   const strange = [...shown].filter((name) => !known.has(name) && !/^(process|nodejs)_/.test(name));
@@ -147,13 +150,13 @@ function namesAreDocumented(pages) {
 }
 
 /** Sums over all processes, as an alert rule would. */
-function sums(pages, name, labels) {
+function sums(pages: readonly MetricsPage[], name: string, labels: Record<string, string>) {
   const values = pages.map(({ text }) => valueOf(text, name, labels)).filter((value) => value !== undefined);
   return values.reduce((sum, value) => sum + value, 0);
 }
 
-function valuesAreTrue(pages) {
-  const wanted = [
+function valuesAreTrue(pages: readonly MetricsPage[]) {
+  const wanted: [name: string, labels: Record<string, string>, value: number][] = [
     ['kafka_controller_kafkacontroller_activecontrollercount', {}, 1],
     ['kafka_server_replicamanager_underreplicatedpartitions', {}, 0],
     ['kafka_server_brokertopicmetrics_messagesin_total', { topic }, records],
@@ -177,7 +180,7 @@ export async function run(note: Note) {
   const store = startDirectoryStore();
   const set = ['remote.log.backup.interval.ms=500'];
   const cluster = await startCluster(store.clusterOptions({ gateways: 1, shims: 2, registries: 1, set }));
-  const open = [];
+  const open: { kill: () => void }[] = [];
   let source;
   try {
     source = await startMilenaSource(new OperatedCluster(cluster));

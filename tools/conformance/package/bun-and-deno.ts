@@ -22,7 +22,7 @@ export const run = (note: Note) =>
     const env = { NODE_OPTIONS: '', DENO_NO_UPDATE_CHECK: '1', DO_NOT_TRACK: '1' };
     for (const [runtime, ...args] of [[process.execPath], [bun()], [deno(), 'run', '-A']]) {
       const options = { cwd: project, env, timeoutMs, anyExit: true };
-      const { code, stdout, stderr } = await runCommand(runtime, [...args, ...smoke], options);
+      const { code, stdout, stderr } = await runCommand(runtime!, [...args, ...smoke], options);
       expect(code === 0, `${runtime}: exit ${code}\n${stdout}\n${stderr}`);
       note(capture(/(.* passed, 0 failed)/, stdout));
     }

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Note } from '../harness/case-context.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { root } from '../harness/cluster.ts';
 import { runTests, withPackage } from '../harness/package/install.ts';
 import { codeBlocks } from '../harness/page-commands.ts';
@@ -19,18 +19,18 @@ const PAGE = 'get-started/chaos-mode.md';
 function writePageFiles(cwd: string) {
   const [service, test, corrected] = codeBlocks(PAGE, 'js');
   mkdirSync(join(cwd, 'corrected'));
-  writeFileSync(join(cwd, 'ledger.mjs'), service);
-  writeFileSync(join(cwd, 'corrected', 'ledger.mjs'), corrected);
-  for (const directory of ['.', 'corrected']) writeFileSync(join(cwd, directory, 'ledger.test.mjs'), test);
+  writeFileSync(join(cwd, 'ledger.mjs'), service!);
+  writeFileSync(join(cwd, 'corrected', 'ledger.mjs'), corrected!);
+  for (const directory of ['.', 'corrected']) writeFileSync(join(cwd, directory, 'ledger.test.mjs'), test!);
 }
 
 /** The page's seed must print the page's report, and only for the version with the bug. */
 async function checkPageReport(cwd: string) {
   const [report] = codeBlocks(PAGE, 'text');
-  const env = { MILENA_KAFKA_CHAOS_SEED: /SEED=(\d+)/.exec(report)?.[1] };
+  const env = { MILENA_KAFKA_CHAOS_SEED: /SEED=(\d+)/.exec(report!)?.[1] };
   const runTest = (file: string) => runCommand(process.execPath, ['--test', file], { cwd, env, anyExit: true });
   const { code, stdout } = await runTest('ledger.test.mjs');
-  const missing = report.split('\n').filter((line) => !stdout.includes(line.trim()));
+  const missing = report!.split('\n').filter((line) => !stdout.includes(line.trim()));
   expect(code === 1 && missing.length === 0, `the page's test exited with ${code}, and printed:\n${stdout}`);
   const corrected = await runTest('corrected/ledger.test.mjs');
   expect(
@@ -48,7 +48,7 @@ async function checkJestReport(cwd: string) {
   expect(seeds.join() === '2', `Jest printed:\n${stdout}${stderr}`);
 }
 
-export const run = (note: Note, { rounds = 12 }) =>
+export const run = (note: Note, { rounds = 12 }: CaseContext) =>
   withPackage(async ({ project: cwd }) => {
     writePageFiles(cwd);
     await checkPageReport(cwd);

@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import type * as MilenaKafka from '../../../apps/milena-kafka/src/index.ts';
 import type { Note } from '../harness/case-context.ts';
 import { clients } from '../harness/client-matrix/clients.ts';
 import { Missing, startClient } from '../harness/client-matrix/conversation.ts';
@@ -15,19 +16,23 @@ export const covers = ['apps/milena-kafka/', 'tools/conformance/harness/package/
 
 const passedMin = 40;
 const all = Object.entries(behaviours).flatMap(([kind, some]) =>
-  Object.entries(some).map(([name, play]) => [`${kind} ${name}`, play]),
+  Object.entries(some).map(([name, play]) => [`${kind} ${name}`, play] as const),
 );
 
-async function playAll(startKafka, { name, command }, note: Note) {
+async function playAll(
+  startKafka: typeof MilenaKafka.startKafka,
+  { name, command }: (typeof clients)[number],
+  note: Note,
+) {
   await using kafka = await startKafka({ brokers: 3 });
   const [program, args] = command();
   const client = startClient({ name, command: program, args }, kafka.bootstrapServers);
-  const failures = [];
-  const missing = [];
+  const failures: string[] = [];
+  const missing: string[] = [];
   try {
     for (const [index, [what, play]] of all.entries()) {
       await kafka.createTopics([`t${index}`]);
-      await play(fixtureOf(kafka, client, `t${index}`)).catch((error) =>
+      await play(fixtureOf(kafka, client, `t${index}`)).catch((error: Error) =>
         (error instanceof Missing ? missing : failures).push(`${name} ${what}: ${error.message}`),
       );
     }
@@ -41,7 +46,7 @@ async function playAll(startKafka, { name, command }, note: Note) {
 
 export const run = (note: Note) =>
   withPackage(async ({ project }) => {
-    const { startKafka } = createRequire(join(project, 'package.json'))('milena-kafka');
+    const { startKafka }: typeof MilenaKafka = createRequire(join(project, 'package.json'))('milena-kafka');
     const three = clients.filter(({ name }) => ['kafkajs', 'platformatic', 'librdkafka'].includes(name));
     const failures = (await Promise.all(three.map((client) => playAll(startKafka, client, note)))).flat();
     expect(failures.length === 0, failures.join('\n'));

@@ -1,6 +1,6 @@
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import type { Note } from '../harness/case-context.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { root } from '../harness/cluster.ts';
 import { npm, runTests, withPackage } from '../harness/package/install.ts';
 import { codeBlocks, readPage } from '../harness/page-commands.ts';
@@ -34,14 +34,15 @@ async function checkLicenseAndVersion(project: string) {
   // One each of: a licence file (yaml), source headers (@bufbuild/protobuf), package.json (lz4js), generated code.
   for (const holder of ['Eemeli Aro', 'Copyright 2008 Google Inc.', 'John Chadwick', 'The gRPC Authors'])
     expect(notices.includes(holder), `THIRD-PARTY-NOTICES.txt lacks ${holder}`);
-  const { version } = JSON.parse(read(root, 'package.json'));
+  const manifestIn = (directory: string): { version: string } => JSON.parse(read(directory, 'package.json'));
+  const { version } = manifestIn(root);
   const { stdout } = await runCommand(join(project, 'node_modules', '.bin', 'milena-kafka'), ['--version']);
   expect(stdout === `${version}\n`, `milena-kafka --version prints ${stdout}`);
-  expect(JSON.parse(read(installed, 'package.json')).version === version, `the package's version is not ${version}`);
+  expect(manifestIn(installed).version === version, `the package's version is not ${version}`);
 }
 
 /** The package has no tiered storage, so it must neither contain the AWS SDK nor try to load it. */
-function checkWithoutAwsSdk(project) {
+function checkWithoutAwsSdk(project: string) {
   const installed = join(project, 'node_modules', 'milena-kafka');
   for (const name of readdirSync(installed).filter((each) => /\.(js|json|txt)$/.test(each)))
     expect(!/@aws-sdk|@smithy/.test(readFileSync(join(installed, name), 'utf8')), `${name} refers to the AWS SDK`);
@@ -52,11 +53,11 @@ async function checkControlProtocol(node: string, cwd: string, note: Note) {
   const page = 'reference/control-protocol.md';
   await runTests(node, 'control', { cwd, env: { PAGE: readPage(page) } }, note);
   const PATH = [dirname(node), join(cwd, 'node_modules', '.bin'), process.env.PATH].join(delimiter);
-  const { stdout } = await runCommand('python3', ['-c', codeBlocks(page, 'python')[0]], { cwd, env: { PATH } });
+  const { stdout } = await runCommand('python3', ['-c', codeBlocks(page, 'python')[0]!], { cwd, env: { PATH } });
   expect(/^bootstrap.servers: \S+:\d+\nlog start offset: 1\n$/.test(stdout), `the example of ${page} says ${stdout}`);
 }
 
-export const run = (note: Note, { rounds = 20 }) =>
+export const run = (note: Note, { rounds = 20 }: CaseContext) =>
   withPackage(async ({ directory, project: cwd, tarball, unpackedSize, added, installMs }) => {
     note(`${added} package, ${(unpackedSize / 1e6).toFixed(1)} MB unpacked, installed in ${Math.round(installMs)} ms`);
     expect(added === 1 && unpackedSize <= unpackedBytesMax, 'the package is too large');

@@ -1,11 +1,12 @@
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { loadavg, tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { loadavg } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import type { Note } from '../harness/case-context.ts';
 import { root } from '../harness/cluster.ts';
 import { codeBlocks } from '../harness/page-commands.ts';
 import { pytestWheels } from '../harness/prerequisites.ts';
 import { capture, expect, run as runCommand } from '../harness/process.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title =
   "the wheel of milena-kafka installs in an empty virtual environment, and runs the manual's examples and three clients";
@@ -47,8 +48,8 @@ async function runIn(cwd: string, note: Note) {
     env: { PIP_NO_INDEX: '1', PIP_FIND_LINKS: pytestWheels() },
     timeoutMs: 300_000,
   });
-  const wheel = join(cwd, readdirSync(cwd)[0]);
-  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const wheel = join(cwd, readdirSync(cwd)[0]!);
+  const { version }: { version: string } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   expect(wheel.includes(`milena_kafka-${version.split('-')[0]}`), `${wheel} does not have the version ${version}`);
 
   await runCommand('python3', ['-m', 'venv', 'venv'], { cwd, timeoutMs: 120_000 });
@@ -65,18 +66,18 @@ async function runIn(cwd: string, note: Note) {
   }
   const install = (...packages: string[]) =>
     python(['-m', 'pip', 'install', '--no-index', '--find-links', pytestWheels(), ...packages]);
-  const pytest = (args: string[], options) =>
+  const pytest = (args: string[], options?: { env?: NodeJS.ProcessEnv; code?: number }) =>
     python(['-m', 'pytest', '-q', '--strict-markers', '--basetemp=temporary', ...args], options);
 
   await install(wheel);
   for (const cache of ['without', 'with'])
-    note(`${cache} compiled code: ${await python(['-c', TIME_STARTS])}, at a load of ${loadavg()[0].toFixed(1)}`);
+    note(`${cache} compiled code: ${await python(['-c', TIME_STARTS])}, at a load of ${loadavg()[0]!.toFixed(1)}`);
   expect(readdirSync(join(cwd, 'cache', 'milena-kafka', version)).length === 1, 'the compiled code was not stored');
 
   const [example, ...others] = writeExamples(join(cwd, 'manual'));
   await install('pytest', 'confluent-kafka');
   await pytest(['manual/test_0.py']);
-  writeFileSync(join(cwd, 'test_not_idempotent.py'), example.replace('idempotence": True', 'idempotence": False'));
+  writeFileSync(join(cwd, 'test_not_idempotent.py'), example!.replace('idempotence": True', 'idempotence": False'));
   capture(/(\['paid', 'paid'\])/, await pytest(['test_not_idempotent.py'], { code: 1 }));
 
   await install('aiokafka', 'kafka-python', 'pytest-asyncio', 'pytest-xdist', 'mypy');
@@ -91,11 +92,4 @@ async function runIn(cwd: string, note: Note) {
   await pytest(['manual/test_0.py'], { env: { PATH: join(cwd, 'venv', 'bin') } });
 }
 
-export async function run(note: Note) {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-python-'));
-  try {
-    await runIn(directory, note);
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
-}
+export const run = (note: Note) => runIn(temporaryDirectory('milena-python'), note);

@@ -1,10 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Note } from '../harness/case-context.ts';
 import { milena, root } from '../harness/cluster.ts';
 import { arm64Modules, qemuArm64 } from '../harness/prerequisites.ts';
 import { capture, run as runCommand } from '../harness/process.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title =
   'a cluster with RocksDB and the native codecs replicates and survives kill -9 with Node for arm64 under QEMU';
@@ -25,13 +25,9 @@ function writeEmulatedNode(directory: string) {
 }
 
 export async function run(note: Note) {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-arm64-'));
-  try {
-    const args = [join(root, 'tools', 'smoke', 'smoke.mjs'), 'cluster', milena];
-    const options = { env: { NODE_PATH: arm64Modules() }, timeoutMs };
-    const { stdout } = await runCommand(writeEmulatedNode(directory), args, options);
-    note(capture(/(.* on linux-arm64: .*)/, stdout));
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  const directory = temporaryDirectory('milena-arm64');
+  const args = [join(root, 'tools', 'smoke', 'smoke.mjs'), 'cluster', milena];
+  const options = { env: { NODE_PATH: arm64Modules() }, timeoutMs };
+  const { stdout } = await runCommand(writeEmulatedNode(directory), args, options);
+  note(capture(/(.* on linux-arm64: .*)/, stdout));
 }

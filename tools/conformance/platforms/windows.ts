@@ -30,7 +30,7 @@ export const run = (note: Note) =>
       cpSync(join(root, 'tools', 'smoke'), join(directory, 'smoke'), { recursive: true });
       for (const node of windowsNodes)
         note(capture(/(.* on win32-x64: .*)/, await wine('.', node, 'smoke/smoke.mjs', 'package', 'project')));
-      const node = windowsNodes[windowsNodes.length - 1];
+      const node = windowsNodes[windowsNodes.length - 1]!;
       for (const file of ['handle', 'faults', 'registry']) {
         const output = await wine('project', node, '--expose-gc', '--test-reporter=tap', `${file}.test.mjs`);
         note(`${file}: ${capture(/# pass (\d+)/, output)} tests`);

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
+import { caseSeed } from '../harness/case-random.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
@@ -40,7 +41,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const { bootstrap } = cluster;
     const counts = ['--partitions', '1', '--replication-factor', '1'];
     await milenaJson('topic', 'create', topic, ...counts, '--bootstrap-server', bootstrap);
-    const seed = Math.floor(Math.random() * 2 ** 32);
+    const seed = caseSeed;
     const accepted = await produceMutated({ bootstrap, topic, batches, seed });
     note(`seed ${seed}: ${accepted.batches} of ${batches} batches accepted, with ${accepted.records} records`);
     expect(accepted.batches > batches / 20 && accepted.batches < batches, 'the changes prove nothing');

@@ -1,7 +1,8 @@
+import type { Writable } from 'node:stream';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
-import { produceLines, readAll } from '../harness/clients/kcat.ts';
+import { produceLines, readAll, type LogRow } from '../harness/clients/kcat.ts';
 import { expect } from '../harness/process.ts';
 
 export const title =
@@ -20,7 +21,7 @@ const producers = 2;
 const recordsEach = 500_000;
 
 /** Writes `recordsEach` lines of 100 bytes, `producer:sequence:padding`, minding back-pressure. */
-const lines = (producer: number) => async (stdin) => {
+const lines = (producer: number) => async (stdin: Writable) => {
   const batch = 10_000;
   for (let from = 0; from < recordsEach; from += batch) {
     let text = '';
@@ -31,15 +32,15 @@ const lines = (producer: number) => async (stdin) => {
   stdin.end();
 };
 
-function check(rows) {
+function check(rows: readonly LogRow[]) {
   expect(rows.length === producers * recordsEach, `${rows.length} records read, ${producers * recordsEach} sent`);
   const seen = Array.from({ length: producers }, () => new Uint8Array(recordsEach));
-  const last = new Map();
+  const last = new Map<string, number>();
   for (const [partition, , value] of rows) {
-    const [producer, sequence] = value.split(':', 2).map(Number);
+    const [producer = NaN, sequence = NaN] = value.split(':', 2).map(Number);
     expect(value.length === 100, `a record of ${value.length} bytes`);
-    expect(seen[producer][sequence] === 0, `${producer}:${sequence} stands twice`);
-    seen[producer][sequence] = 1;
+    expect(seen[producer]![sequence] === 0, `${producer}:${sequence} stands twice`);
+    seen[producer]![sequence] = 1;
     const key = `${producer}/${partition}`;
     expect(
       (last.get(key) ?? -1) < sequence,
@@ -53,7 +54,7 @@ function check(rows) {
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster();
   try {
-    note(`3 + 3 processes ready after ${Math.round(cluster.readyAfterMs)} ms`);
+    note(`3 + 3 processes ready after ${Math.round(cluster.readyAfterMs!)} ms`);
     for (const codec of ['none', 'gzip', 'snappy', 'lz4', 'zstd']) {
       const topic = `million-${codec}`;
       const address = ['--bootstrap-server', cluster.bootstrap];

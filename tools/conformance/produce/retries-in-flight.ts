@@ -1,3 +1,4 @@
+import type { Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
@@ -24,15 +25,15 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1 });
   try {
     const { bootstrap } = cluster;
-    const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
+    const gateway = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
     const setMinIsr = (value: number) =>
       milenaJson('config', 'set', 'topic', topic, `min.insync.replicas=${value}`, '-b', bootstrap);
     await milenaJson('topic', 'create', topic, '--partitions=1', '--replication-factor=2', '-b', bootstrap);
     await milenaJson('quota', 'set', '--client-id', 'rdkafka', quota, '--admin-server', gateway);
-    const stopped = cluster.ids('broker').at(-1);
+    const stopped = cluster.ids('broker').at(-1)!;
     cluster.signal('broker', stopped, 'SIGTERM');
     await cluster.exited('broker', stopped, 30_000);
-    let stdin;
+    let stdin: Writable;
     const args = ['-b', bootstrap, '-P', '-t', topic, ...settings.flatMap((setting) => ['-X', setting])];
     const produced = runCommand('kcat', args, { input: (stream) => (stdin = stream), timeoutMs: 90_000 });
     const write = async () => {

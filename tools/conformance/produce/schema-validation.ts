@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
-import { startLineProducer } from '../harness/clients/line-producer.ts';
+import type { AdminCall, AdminRequest } from '../harness/clients/admin-messages.ts';
+import { startLineProducer, type LineProducer } from '../harness/clients/line-producer.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { kafkaClassPath, python } from '../harness/prerequisites.ts';
 import { expect, until } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
@@ -23,8 +24,16 @@ export const covers = [
 const TOPIC = 'orders';
 const client = (name: string) => join(import.meta.dirname, '../harness/clients', name);
 
+interface Context {
+  cluster: Cluster;
+  producers: readonly LineProducer[];
+  /** Registers a new schema, and returns its id. */
+  register: (subject: string) => Promise<number>;
+  call: AdminCall;
+}
+
 /** Sends values with these schema ids, and expects ascending offsets. */
-async function expectAppended({ name, send }, when: string, ...ids: string[]) {
+async function expectAppended({ name, send }: LineProducer, when: string, ...ids: (number | '/')[]) {
   const result = await send(TOPIC, ...ids);
   const offsets = result.split('\t').map(Number);
   expect(
@@ -33,7 +42,7 @@ async function expectAppended({ name, send }, when: string, ...ids: string[]) {
   );
 }
 
-async function checkRejections({ producers, register, call }) {
+async function checkRejections({ producers, register, call }: Context) {
   const foreign = await register('other-value');
   for (const producer of producers) {
     const id = await register(`${TOPIC}-value`);
@@ -45,21 +54,21 @@ async function checkRejections({ producers, register, call }) {
       producer.name === 'Java'
         ? [ofBatch, new RegExp(`InvalidRecordException: schema id ${foreign} of the value is not registered`), ofBatch]
         : [/INVALID_/, /INVALID_RECORD/, /INVALID_/];
-    const isExpected = expected.every((pattern, index) => pattern.test(results[index]));
+    const isExpected = expected.every((pattern, index) => pattern.test(results[index]!));
     expect(isExpected, `${producer.name} with the id of another subject: ${results.join('\n')}`);
     await expectAppended(producer, 'after a rejection', id);
   }
-  const produce = async (record) =>
-    (await call('RecordService/ProduceRecords', { parent: `topics/${TOPIC}`, records: [record] })).results[0];
+  const produce = async (record: NonNullable<AdminRequest<'RecordService/ProduceRecords'>['records']>[number]) =>
+    (await call('RecordService/ProduceRecords', { parent: `topics/${TOPIC}`, records: [record] })).results![0]!;
   const text = await produce({ value: 'plain text' }).then(JSON.stringify, String);
   expect(text.includes('does not begin with a schema id'), `text through the gateway: ${text}`);
   const tombstone = await produce({ key: 'deleted' });
-  expect(tombstone.offset !== undefined, `a tombstone through the gateway: ${JSON.stringify(tombstone)}`);
+  expect(tombstone!.offset !== undefined, `a tombstone through the gateway: ${JSON.stringify(tombstone)}`);
 }
 
 /** Each producer in turn has its first batch fail while later ones are in flight, and the other keeps producing. */
-async function checkPausedRegistry({ cluster, producers, register }, known) {
-  const [registry] = cluster.ids('registry');
+async function checkPausedRegistry({ cluster, producers, register }: Context, known: number) {
+  const registry = cluster.ids('registry')[0]!;
   async function deferred() {
     let sum = 0;
     for (const id of cluster.ids('broker')) {
@@ -73,9 +82,9 @@ async function checkPausedRegistry({ cluster, producers, register }, known) {
     const before = await deferred();
     cluster.signal('registry', registry, 'SIGSTOP');
     const resumed = until('a retriable error', 60_000, async () => (await deferred()) > before)
-      .then(() => expectAppended(other, 'with a known id while the registry is paused', known))
+      .then(() => expectAppended(other!, 'with a known id while the registry is paused', known))
       .finally(() => cluster.signal('registry', registry, 'SIGCONT'));
-    await Promise.all([resumed, expectAppended(waiting, 'across a pause', unknown, '/', known, '/', known)]);
+    await Promise.all([resumed, expectAppended(waiting!, 'across a pause', unknown, '/', known, '/', known)]);
   }
 }
 
@@ -94,7 +103,9 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   let count = 0;
   async function register(subject: string) {
     const schema = JSON.stringify({ type: 'record', name: 'Order', doc: `${(count += 1)}`, fields: [] });
-    const { status, body } = await registryCalls(cluster)('POST', `/subjects/${subject}/versions`, { schema });
+    const { status, body } = await registryCalls(cluster)<{ id: number }>('POST', `/subjects/${subject}/versions`, {
+      schema,
+    });
     expect(status === 200, `registering a schema: ${JSON.stringify(body)}`);
     return body.id;
   }
@@ -105,12 +116,12 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     await create('confluent.value.schema.validation=true');
     const known = await register(`${TOPIC}-value`);
     const call = adminCallers['JSON over HTTP']({
-      http: cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP'),
+      http: cluster.listener('gateway', cluster.ids('gateway')[0]!, 'HTTP'),
     });
     const context = { cluster, producers, register, call };
     await checkRejections(context);
     await checkPausedRegistry(context, known);
-    await cluster.kill9('registry', cluster.ids('registry')[0]);
+    await cluster.kill9('registry', cluster.ids('registry')[0]!);
     for (const producer of producers) await expectAppended(producer, 'without a registry', known);
     note('both clients got INVALID_RECORD, retried in order across a pause, and wrote known ids without a registry');
   } finally {

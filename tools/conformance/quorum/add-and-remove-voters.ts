@@ -7,6 +7,7 @@ import {
   kafkaMetadataQuorum,
   startJoiner,
   untilQuorum,
+  type QuorumDescription,
 } from '../harness/clients/controllers.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
@@ -19,7 +20,7 @@ export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = ['libs/core/raft/', 'libs/server/raft-driver/'];
 
-const level = (ids) => (quorum) =>
+const level = (ids: number[]) => (quorum: QuorumDescription) =>
   quorum.voters.length === ids.length && quorum.voters.every(({ id, lag }) => ids.includes(id) && lag >= 0 && lag < 50);
 
 async function restartOneByOne(cluster: Cluster, ids: number[]) {
@@ -38,12 +39,15 @@ async function restartOneByOne(cluster: Cluster, ids: number[]) {
 const ways = ['kafka-metadata-quorum', 'milena quorum', 'auto join'];
 
 /** Replaces one voter by another and gives the new voters. */
-async function replace(cluster: Cluster, { old, id, voters, way }) {
+async function replace(
+  cluster: Cluster,
+  { old, id, voters, way }: { old: number; id: number; voters: number[]; way: string },
+) {
   const bootstrap = voters.map((each) => cluster.listener('controller', each, 'CONTROLLER'));
   const set = { 'controller.quorum.auto.join.enable': `${way === 'auto join'}` };
   const config = await startJoiner(cluster, { id, model: old, bootstrap, set });
   if (way !== 'auto join') {
-    const follows = ({ observers }) => observers.some((each) => each.id === id);
+    const follows = ({ observers }: QuorumDescription) => observers.some((each) => each.id === id);
     await untilQuorum(`${id} to follow`, cluster, voters, follows);
   }
   if (way === 'kafka-metadata-quorum')
@@ -51,7 +55,7 @@ async function replace(cluster: Cluster, { old, id, voters, way }) {
   if (way === 'milena quorum')
     await milenaJson('quorum', 'add-controller', `${id}`, '--bootstrap-controller', bootstrap.join());
   const wider = await untilQuorum(`${id} to vote`, cluster, voters, level([...voters, id]));
-  const directory = directoryOf(wider, old);
+  const directory = directoryOf(wider, old)!;
   const args = ['remove-controller', '--controller-id', `${old}`, '--controller-directory-id', directory];
   await kafkaMetadataQuorum(cluster.bootstrap, { args });
   const left = [...voters.filter((each) => each !== old), id];
@@ -66,10 +70,11 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const first = cluster.ids('controller');
   const load = startAdminLoad(cluster.bootstrap);
   try {
-    const { leaderId, voters } = await describeQuorum(cluster, first);
+    const quorum = await describeQuorum(cluster, first);
+    const { leaderId } = quorum;
     const status = await kafkaMetadataQuorum(cluster.bootstrap, { args: ['describe', '--status'] });
     expect(new RegExp(`LeaderId:\\s+${leaderId}\\b`).test(status), `kafka-metadata-quorum says otherwise:\n${status}`);
-    expect(status.includes(directoryOf({ voters }, leaderId)), `no directory id of the leader in:\n${status}`);
+    expect(status.includes(directoryOf(quorum, leaderId)!), `no directory id of the leader in:\n${status}`);
     const replication = await kafkaMetadataQuorum(cluster.bootstrap, { args: ['describe', '--replication'] });
     expect((replication.match(/Follower/g) ?? []).length === 2, `not two followers:\n${replication}`);
     expect(replication.includes('Observer'), `no observer:\n${replication}`);
@@ -77,12 +82,12 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     note('every controller was restarted');
     let now = first;
     for (const [index, old] of first.entries())
-      now = await replace(cluster, { old, id: old + 10, voters: now, way: ways[index] });
+      now = await replace(cluster, { old, id: old + 10, voters: now, way: ways[index]! });
     expect(
       now.every((id) => !first.includes(id)),
       `old voters are left: ${now}`,
     );
-    expect(configOf(cluster, now[0]) !== configOf(cluster, first[0]), 'the new controllers have files of their own');
+    expect(configOf(cluster, now[0]!) !== configOf(cluster, first[0]!), 'the new controllers have files of their own');
     note(`voters are ${now.join(', ')}, formerly ${first.join(', ')}`);
   } finally {
     const { created, failures, retries } = await load.stop();

@@ -1,8 +1,9 @@
+import { fail } from 'node:assert';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { readAll, readSome } from '../harness/clients/kcat.ts';
-import { verifyLoad, startLoad } from '../harness/clients/load.ts';
+import { verifyLoad, startLoad, type Load } from '../harness/clients/load.ts';
 import { expect, until } from '../harness/process.ts';
 
 export const title =
@@ -18,7 +19,7 @@ const topic = 'orphaned';
 const outageMs = 120_000;
 const stopWithinMs = 10_000;
 
-async function duringOutage(cluster: Cluster, load, note: Note) {
+async function duringOutage(cluster: Cluster, load: Load, note: Note) {
   const before = load.rows().length;
   const started = Date.now();
   const rejection = await milenaJson(
@@ -30,8 +31,8 @@ async function duringOutage(cluster: Cluster, load, note: Note) {
     '--bootstrap-server',
     cluster.bootstrap,
   ).then(
-    () => expect(false, 'a topic was created without a controller'),
-    (error) => error.message,
+    () => fail('a topic was created without a controller'),
+    (error: Error) => error.message,
   );
   expect(
     /NOT_CONTROLLER|REQUEST_TIMED_OUT|BROKER_NOT_AVAILABLE/.test(rejection),
@@ -43,7 +44,7 @@ async function duringOutage(cluster: Cluster, load, note: Note) {
   const fresh = await readSome(cluster.bootstrap, topic, 100);
   expect(fresh.length === 100, `a new client read ${fresh.length} records`);
   await delay(outageMs - (Date.now() - started));
-  const [leaving] = cluster.ids('broker').slice(-1);
+  const leaving = cluster.ids('broker').at(-1)!;
   const stopping = Date.now();
   cluster.signal('broker', leaving, 'SIGTERM');
   await cluster.exited('broker', leaving, stopWithinMs);
@@ -55,12 +56,12 @@ async function duringOutage(cluster: Cluster, load, note: Note) {
 
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster();
-  let load;
+  let load: Load | undefined;
   try {
     const address = ['--bootstrap-server', cluster.bootstrap];
     await milenaJson('topic', 'create', topic, '--partitions', '6', '--replication-factor', '3', ...address);
     load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions: 6, rate: 200, directory: cluster.data });
-    await until('the first acknowledgements', 10_000, () => load.rows().length > 100);
+    await until('the first acknowledgements', 10_000, () => load!.rows().length > 100);
     for (const id of cluster.ids('controller')) await cluster.kill9('controller', id);
     const left = await duringOutage(cluster, load, note);
     for (const id of cluster.ids('controller')) cluster.restart('controller', id);

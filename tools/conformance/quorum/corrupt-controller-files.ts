@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync, chmod
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
+import type { MetadataRecordLine } from '../harness/clients/cli-outputs.ts';
 import { untilQuorum } from '../harness/clients/controllers.ts';
 import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
@@ -21,18 +22,18 @@ const bootstrapCheckpoint = `${'0'.repeat(20)}-${'0'.repeat(10)}.checkpoint`;
 const settledMs = 1_000;
 
 const logOf = (cluster: Cluster, id: number) => join(cluster.data, `controller-${id}`, '__cluster_metadata-0');
-const inLog = (pick: RegExp) => (cluster, id) => {
+const inLog = (pick: RegExp) => (cluster: Cluster, id: number) => {
   const directory = logOf(cluster, id);
   const file = readdirSync(directory).findLast((name) => pick.test(name) && name !== bootstrapCheckpoint);
   expect(file !== undefined, `no file matches ${pick} in ${directory}`);
   return join(directory, file);
 };
-const named = (name: string) => (cluster, id) => join(logOf(cluster, id), name);
+const named = (name: string) => (cluster: Cluster, id: number) => join(logOf(cluster, id), name);
 
 /** Changes one bit of each byte at `positions`, counted from the end when negative. */
 function flip(path: string, ...positions: number[]) {
   const bytes = readFileSync(path);
-  for (const position of positions) bytes[position < 0 ? bytes.length + position : position] ^= 0x04;
+  for (const position of positions) bytes[position < 0 ? bytes.length + position : position]! ^= 0x04;
   chmodSync(path, 0o644);
   writeFileSync(path, bytes);
 }
@@ -93,7 +94,7 @@ const cells = [
   },
   {
     what: 'a bit of meta.properties',
-    file: (cluster, id) => join(cluster.data, `controller-${id}`, 'meta.properties'),
+    file: (cluster: Cluster, id: number) => join(cluster.data, `controller-${id}`, 'meta.properties'),
     corrupt: (path: string) => flip(path, half(path)),
   },
 ];
@@ -105,23 +106,28 @@ async function isReady(cluster: Cluster, id: number) {
   );
 }
 
-const untilReady = (cluster: Cluster, id) => until(`controller ${id} to be ready`, 30_000, () => isReady(cluster, id));
+const untilReady = (cluster: Cluster, id: number) =>
+  until(`controller ${id} to be ready`, 30_000, () => isReady(cluster, id));
 
 let serial = 0;
-const createTopic = ({ bootstrap }) => {
+const createTopic = ({ bootstrap }: Cluster) => {
   const counts = ['--partitions', '1', '--replication-factor', '1'];
   return milenaJson('topic', 'create', `topic-${serial++}`, ...counts, '--bootstrap-server', bootstrap);
 };
 
 /** Starts a controller and collects its stderr. */
-function start(cluster: Cluster, id) {
+function start(cluster: Cluster, id: number) {
   const child = cluster.restart('controller', id);
-  const output = [];
-  child.stderr.on('data', (chunk) => output.push(chunk));
+  const output: Buffer[] = [];
+  child.stderr.on('data', (chunk: Buffer) => output.push(chunk));
   return { child, output: () => Buffer.concat(output).toString() };
 }
 
-async function refuses(cluster: Cluster, id, { what, path, original }) {
+async function refuses(
+  cluster: Cluster,
+  id: number,
+  { what, path, original }: { what: string; path: string; original: Buffer },
+) {
   const { child, output } = start(cluster, id);
   const others = cluster.ids('controller').filter((each) => each !== id);
   await until(`${what}: controller ${id} to refuse`, 30_000, () => child.exitCode !== null);
@@ -136,7 +142,7 @@ async function refuses(cluster: Cluster, id, { what, path, original }) {
   return last.slice(0, 200);
 }
 
-async function repairs(cluster: Cluster, id, { what }) {
+async function repairs(cluster: Cluster, id: number, { what }: { what: string }): Promise<string> {
   const { child, output } = start(cluster, id);
   await createTopic(cluster);
   await untilReady(cluster, id).catch((error) => {
@@ -146,15 +152,16 @@ async function repairs(cluster: Cluster, id, { what }) {
     .split('\n')
     .find((line) => line.includes('"error"'));
   expect(errorLine !== undefined, `${what}: nothing was logged as an error:\n${output()}`);
-  return JSON.parse(errorLine).msg;
+  const { msg }: { msg: string } = JSON.parse(errorLine);
+  return msg;
 }
 
-async function oneCell(cluster: Cluster, cell) {
+async function oneCell(cluster: Cluster, cell: (typeof cells)[number]) {
   const ids = cluster.ids('controller');
   const { leaderId } = await untilQuorum('all voters to be level', cluster, ids, ({ voters }) =>
     voters.every(({ lag }) => lag >= 0 && lag < 50),
   );
-  const id = ids.find((each) => each !== leaderId);
+  const id = ids.find((each) => each !== leaderId)!;
   await createTopic(cluster);
   await delay(settledMs);
   await cluster.kill9('controller', id);
@@ -165,7 +172,7 @@ async function oneCell(cluster: Cluster, cell) {
 }
 
 /** All metadata on a controller's disk as of `offset`. */
-function imageOf(cluster: Cluster, { id, offset }) {
+function imageOf(cluster: Cluster, { id, offset }: { id: number; offset: number }) {
   return until(`controller ${id} to have offset ${offset}`, 30_000, async () => {
     const args = [milena, 'metadata', 'at', `${offset}`, logOf(cluster, id), '-o', 'ndjson'];
     const { code, stdout } = await runCommand(process.execPath, args, { anyExit: true });
@@ -187,7 +194,8 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const images = [];
     for (const id of ids) images.push(await imageOf(cluster, { id, offset: highWatermark - 1 }));
     expect(new Set(images).size === 1, 'the controllers have different metadata');
-    const topics = images[0].split('\n').filter((line) => JSON.parse(line).type === 'TopicRecord').length;
+    const records = images[0]!.split('\n').map((line): MetadataRecordLine => JSON.parse(line));
+    const topics = records.filter(({ type }) => type === 'TopicRecord').length;
     expect(topics === serial, `${topics} topics are there of ${serial} that were created`);
     note(`all ${topics} topics are on every disk`);
   } finally {

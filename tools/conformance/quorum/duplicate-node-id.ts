@@ -1,6 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { describeQuorum, directoryOf, startJoiner, untilQuorum } from '../harness/clients/controllers.ts';
+import {
+  describeQuorum,
+  directoryOf,
+  startJoiner,
+  untilQuorum,
+  type QuorumDescription,
+} from '../harness/clients/controllers.ts';
 import { expect, until } from '../harness/process.ts';
 
 export const title = "an empty controller with a voter's node.id replaces that voter only when it is dead";
@@ -18,7 +24,7 @@ export async function run(_note: Note, { startCluster }: CaseContext) {
   const ids = cluster.ids('controller');
   try {
     const before = await describeQuorum(cluster, ids);
-    const id = ids.find((each) => each !== before.leaderId);
+    const id = ids.find((each) => each !== before.leaderId)!;
     const bootstrap = ids.map((each) => cluster.listener('controller', each, 'CONTROLLER'));
     const set = { 'node.id': `${id}`, 'controller.quorum.auto.join.enable': 'true' };
     await startJoiner(cluster, { id: DUPLICATE, model: id, bootstrap, set });
@@ -33,7 +39,8 @@ export async function run(_note: Note, { startCluster }: CaseContext) {
     await until(`"${warning}"`, 30_000, () => Buffer.concat(cluster.errors).includes(warning));
 
     await cluster.kill9('controller', id);
-    const isReplaced = (quorum) => ![undefined, directoryOf(before, id)].includes(directoryOf(quorum, id));
+    const isReplaced = (quorum: QuorumDescription) =>
+      ![undefined, directoryOf(before, id)].includes(directoryOf(quorum, id));
     await untilQuorum('the dead voter to be replaced', cluster, ids, isReplaced);
   } finally {
     await cluster.stop();

@@ -22,7 +22,7 @@ const OTHER_CLUSTER_ID = 'b3RoZXItY2x1c3Rlci4uLg';
 
 /** Starts the controller on a newly formatted disk, and restarts it until its epoch is at least `epochMin`. */
 async function foundAgain(cluster: Cluster, clusterId: string, epochMin: number) {
-  const [id] = cluster.ids('controller');
+  const id = cluster.ids('controller')[0]!;
   await eraseControllers(cluster);
   const format = ['storage', 'format', '--standalone', '--cluster-id', clusterId, '--config', configOf(cluster, id)];
   await runCommand(process.execPath, [milena, ...format]);
@@ -51,13 +51,13 @@ export async function run(_note: Note, { startCluster }: CaseContext) {
     for (const id of brokers) await untilNotReady(cluster, 'broker', id, /another metadata log/);
     await checkServing('beside an empty quorum with the same cluster id');
 
-    await cluster.kill9('broker', brokers[0]);
-    cluster.restart('broker', brokers[0]);
-    const exitCode = await cluster.exited('broker', brokers[0], WAIT_MS);
+    await cluster.kill9('broker', brokers[0]!);
+    cluster.restart('broker', brokers[0]!);
+    const exitCode = await cluster.exited('broker', brokers[0]!, WAIT_MS);
     expect(exitCode === 1, `a broker that starts beside the empty quorum exits with ${exitCode}`);
 
     await restoreControllers();
-    cluster.restart('broker', brokers[0]);
+    cluster.restart('broker', brokers[0]!);
     for (const id of brokers) await cluster.isReady('broker', id, WAIT_MS);
     await checkServing('after the return of the controller disk');
   } finally {

@@ -31,7 +31,7 @@ const initial = '1000000';
 async function strike(cluster: Cluster, fault: string) {
   const active = await cluster.activeController();
   if (fault === 'gateway') {
-    const [, gateway] = cluster.ids('gateway');
+    const gateway = cluster.ids('gateway')[1]!;
     await cluster.kill9('gateway', gateway);
     cluster.restart('gateway', gateway);
   } else if (fault === 'kill') {
@@ -49,7 +49,7 @@ async function strike(cluster: Cluster, fault: string) {
 }
 
 /** Runs the clients while faults are injected, and returns their histories by key. */
-export async function historiesUnderFaults(cluster: Cluster, { readConsistency }) {
+export async function historiesUnderFaults(cluster: Cluster, { readConsistency }: { readConsistency: string }) {
   const gateways = cluster.ids('gateway').map((id) => cluster.listener('gateway', id, 'HTTP'));
   const address = ['--bootstrap-server', cluster.bootstrap];
   for (const topic of ['by-topic', 'by-config']) {

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
+import type { MetadataRecordLine } from '../harness/clients/cli-outputs.ts';
 import { untilQuorum } from '../harness/clients/controllers.ts';
 import { dumpLog } from '../harness/clients/kafka-tools.ts';
 import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
@@ -16,7 +17,7 @@ export const covers = ['libs/core/metadata/', 'libs/server/raft-driver/'];
 const topics = 40;
 
 /** Finished snapshots in a controller's metadata log, the bootstrap checkpoint left out. */
-function snapshots(cluster: Cluster, id) {
+function snapshots(cluster: Cluster, id: number) {
   const directory = join(cluster.data, `controller-${id}`, '__cluster_metadata-0');
   const names = readdirSync(directory).filter((name) => /^\d{20}-\d{10}\.checkpoint$/.test(name));
   return names.filter((name) => !name.startsWith('0'.repeat(20))).map((name) => join(directory, name));
@@ -59,7 +60,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const names = (await milenaJson('topic', 'list', ...address)).map(({ name }) => name);
     expect(names.length === topics + 1, `${names.length} topics after the restarts: ${names}`);
 
-    const snapshot = snapshots(cluster, ids[0]).at(-1);
+    const snapshot = snapshots(cluster, ids[0]!).at(-1);
     expect(snapshot !== undefined, `controller ${ids[0]} has no snapshot`);
     const dumped = await dumpLog([snapshot], '--deep-iteration');
     expect(
@@ -71,7 +72,8 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const types = stdout
       .trim()
       .split('\n')
-      .map((line) => JSON.parse(line).type);
+      .map((line): MetadataRecordLine => JSON.parse(line))
+      .map(({ type }) => type);
     expect(types[0] === 'snapshot-header' && types.at(-1) === 'snapshot-footer', `the snapshot holds ${types}`);
     expect(types.includes('TopicRecord'), 'the snapshot holds no topics');
     note(`dump-log reads the newest, which holds ${types.length} records`);

@@ -1,3 +1,4 @@
+import type { QuorumDescription } from '../harness/clients/controllers.ts';
 import { codeBlocks } from '../harness/page-commands.ts';
 import { expect } from '../harness/process.ts';
 import { productionCommands, rehearse } from '../harness/rehearsal.ts';
@@ -95,6 +96,6 @@ export async function run() {
     for (const record of ['first record', 'after the recovery'])
       expect(afterwards.includes(record), `"${record}" was not read after the recovery:\n${afterwards}`);
   }
-  const { voters } = JSON.parse(`${first.trim().split('\n').at(-1)}`);
+  const { voters }: QuorumDescription = JSON.parse(`${first.trim().split('\n').at(-1)}`);
   expect(voters.length === 3, `the quorum has ${voters.length} voters`);
 }

@@ -14,6 +14,7 @@ import {
   recover,
   recoverAndStart,
   restartBrokers,
+  type LostQuorum,
 } from '../harness/lost-quorum.ts';
 import { run as runCommand } from '../harness/process.ts';
 
@@ -31,7 +32,7 @@ export const covers = [
 ];
 
 /** Recovers on `controller` from the logs of the running brokers, and checks that nothing is lost or issued again. */
-async function recoverAndCheck(scenario, controller, batches: number) {
+async function recoverAndCheck(scenario: LostQuorum, controller: number, batches: number) {
   const { cluster, to } = scenario;
   const copies = await collectLogs(cluster, ['broker']);
   const plan = await recoverAndStart(scenario, controller, '--from', ...copies);
@@ -60,8 +61,8 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     await cluster.kill9('controller', survivor);
     for (const id of cluster.ids('controller')) rmSync(logDirOf(cluster, 'controller', id), { recursive: true });
     const format = ['storage', 'format', '--cluster-id', clusterId, '--no-initial-controllers'];
-    await runCommand(process.execPath, [milena, ...format, '--config', configOf(cluster, lost[0])]);
-    const second = await recoverAndCheck({ ...scenario, leaderEpoch }, lost[0], 3);
+    await runCommand(process.execPath, [milena, ...format, '--config', configOf(cluster, lost[0]!)]);
+    const second = await recoverAndCheck({ ...scenario, leaderEpoch }, lost[0]!, 3);
     note(`no controller disk was left: recovered from node ${second.sourceNodeId}`);
   } finally {
     await cluster.stop();

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { untilQuorum } from '../harness/clients/controllers.ts';
 import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
-import { collectLogs, recover } from '../harness/lost-quorum.ts';
+import { collectLogs, recover, type RecoveryPlan } from '../harness/lost-quorum.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { fetchFrom } from '../harness/secured/client-security.ts';
 
@@ -26,7 +26,7 @@ async function isReady(cluster: Cluster, id: number) {
 
 /** Polls a controller's `/readyz` and records every time at which it was ready. */
 function watchReadiness(cluster: Cluster, id: number) {
-  const yes = [];
+  const yes: string[] = [];
   let polls = 0;
   let isWatching = true;
   const watching = (async () => {
@@ -104,7 +104,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     note(`polled ${polls} times, before and after a restart, it never reported that it was ready`);
     const from = ['--from', ...(await collectLogs(cluster, ['broker']))];
     const shown = await recover(cluster, survivor, ...from);
-    const plan = JSON.parse(shown.stdout);
+    const plan: RecoveryPlan = JSON.parse(shown.stdout);
     expect(plan.done === false && plan.logs.length === 2, `the plan is ${shown.stdout}`);
     const done = await recover(cluster, survivor, ...from, '--yes-i-accept-data-loss', plan.clusterId);
     expect(done.code === 0, done.stderr);

@@ -3,7 +3,8 @@ import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProcessRole } from '@milena/model';
 import type { StartCluster, Note, CaseContext } from '../harness/case-context.ts';
-import { milena, type Cluster } from '../harness/cluster.ts';
+import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
+import { milena, type Cluster, type ClusterOptions } from '../harness/cluster.ts';
 import {
   batchesIn,
   collectLogs,
@@ -18,6 +19,8 @@ import {
   recoverAndStart,
   setLogAside,
   stopNode,
+  type LostQuorum,
+  type RecoveryPlan,
 } from '../harness/lost-quorum.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 
@@ -38,27 +41,28 @@ const BOUND_MS = 90_000;
 const LOGGED = 'this node has newer metadata than the recovered quorum';
 
 /** Waits until the health report has the finding, about exactly these resources. */
-function untilReported(cluster: Cluster, resources) {
-  const [gateway] = cluster.ids('gateway');
+function untilReported(cluster: Cluster, resources: string[]) {
+  const gateway = cluster.ids('gateway')[0]!;
   const address = cluster.listener('gateway', gateway, 'GRPC');
   const command = [milena, 'cluster', 'health', '--admin-server', address, '-o', 'json'];
   return until(`the health report to name [${resources}]`, BOUND_MS, async () => {
     const { stdout } = await runCommand(process.execPath, command, { anyExit: true });
-    const findings = stdout === '' ? [] : JSON.parse(stdout).findings;
+    if (stdout === '') return false;
+    const { findings }: CliOutputs['cluster health'] = JSON.parse(stdout);
     return findings.some((each) => each.code === 'METADATA_AHEAD_OF_QUORUM' && `${each.resources}` === `${resources}`);
   });
 }
 
-async function restartWithoutLog(cluster: Cluster, role: ProcessRole, id) {
+async function restartWithoutLog(cluster: Cluster, role: ProcessRole, id: number) {
   await cluster.kill9(role, id);
   setLogAside(cluster, role, id);
   cluster.restart(role, id);
 }
 
 /** The other nodes keep their logs, and a second recovery from a broker's log brings everything back. */
-async function recoverAgain(scenario, log) {
+async function recoverAgain(scenario: LostQuorum, log: string[]) {
   const { cluster, clusterId, survivor, from, to } = scenario;
-  const [gateway] = cluster.ids('gateway');
+  const gateway = cluster.ids('gateway')[0]!;
   const segments = () => cluster.ids('broker').map((id) => firstSegmentOf(cluster, 'broker', id));
   const before = segments();
   await recoverAndStart(scenario, survivor, '--lost-brokers', '1,2');
@@ -78,10 +82,10 @@ async function recoverAgain(scenario, log) {
   const undecided = await recover(cluster, survivor, '--from', ...copies, '--yes-i-accept-data-loss', clusterId);
   deepStrictEqual(undecided.code, 1);
   match(undecided.stderr, /--use-node/);
-  const { logs } = JSON.parse(undecided.stdout);
-  const [{ nodeId: newest }] = logs
+  const { logs }: RecoveryPlan = JSON.parse(undecided.stdout);
+  const { nodeId: newest } = logs
     .filter(({ status }) => status === 'abandoned')
-    .sort((left, right) => right.lastEpoch - left.lastEpoch || right.logEndOffset - left.logEndOffset);
+    .sort((left, right) => right.lastEpoch - left.lastEpoch || right.logEndOffset - left.logEndOffset)[0]!;
   await recoverAndStart(scenario, survivor, '--from', ...copies, '--use-node', `${newest}`);
   deepStrictEqual(await exitedBrokers(cluster, survivor), []);
   await cluster.isReady('broker', from, BOUND_MS);
@@ -90,7 +94,7 @@ async function recoverAgain(scenario, log) {
 }
 
 /** The operator gives up the newer metadata. No id is issued again, and the reassigned partition is not served empty. */
-async function abandonNewerMetadata(scenario) {
+async function abandonNewerMetadata(scenario: LostQuorum) {
   const { cluster, survivor, from, to } = scenario;
   await recoverAndStart(scenario, survivor, '--lost-brokers', '1,2');
   for (const id of cluster.ids('broker')) await restartWithoutLog(cluster, 'broker', id);
@@ -110,8 +114,12 @@ async function abandonNewerMetadata(scenario) {
   deepStrictEqual(await batchesIn(cluster, 'moved'), 1);
 }
 
-async function onLostQuorum(startCluster: StartCluster, options, check) {
-  const log = [];
+async function onLostQuorum(
+  startCluster: StartCluster,
+  options: ClusterOptions,
+  check: (scenario: LostQuorum, log: string[]) => Promise<void>,
+) {
+  const log: string[] = [];
   const scenario = await loseQuorum(startCluster, { ...options, log: (chunk) => log.push(`${chunk}`) });
   try {
     await check(scenario, log);

@@ -3,9 +3,17 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startAdminLoad } from '../harness/clients/admin-load.ts';
-import { configOf, describeQuorum, directoryOf, startJoiner, untilQuorum } from '../harness/clients/controllers.ts';
+import type { AdminResponse } from '../harness/clients/admin-messages.ts';
+import {
+  configOf,
+  describeQuorum,
+  directoryOf,
+  startJoiner,
+  untilQuorum,
+  type QuorumDescription,
+} from '../harness/clients/controllers.ts';
 import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
-import { expect, run as runCommand } from '../harness/process.ts';
+import { expect, run as runCommand, type RunResult } from '../harness/process.ts';
 import { readProperties, writeProperties } from '../harness/properties.ts';
 import { fetchFrom, javaSecurityFile } from '../harness/secured/client-security.ts';
 
@@ -29,7 +37,7 @@ const addressesOf = (cluster: Cluster, ids: number[]) =>
   ids.map((id) => cluster.listener('controller', id, 'CONTROLLER'));
 
 /** Runs `milena quorum` as the operator, who has no file of any controller. */
-function quorumCommand(cluster: Cluster, ...args) {
+function quorumCommand(cluster: Cluster, ...args: (string | number)[]) {
   const operatorConfig = process.env.CONFORMANCE_OPERATOR_CONFIG;
   const controllers = ['--bootstrap-controller', addressesOf(cluster, cluster.ids('controller')).join()];
   const credentials = operatorConfig === undefined ? [] : ['--command-config', operatorConfig];
@@ -47,28 +55,31 @@ function writeAdminProfile(cluster: Cluster) {
   writeProperties(file, {
     ...(securityFile && readProperties(securityFile)),
     'bootstrap.servers': cluster.bootstrap,
-    'admin.servers': cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC'),
+    'admin.servers': cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC'),
   });
   return file;
 }
 
-async function expectOutcome(command, code: number, text: RegExp) {
+async function expectOutcome(command: Promise<RunResult>, code: number, text: RegExp) {
   const result = await command;
   expect(result.code === code && text.test(result.stderr), `expected ${text}, got ${result.code}: ${result.stderr}`);
 }
 
 /** Kills a controller, and starts it on an empty, formatted disk. */
-async function replaceDisk(cluster: Cluster, id, clusterId: string) {
+async function replaceDisk(cluster: Cluster, id: number, clusterId: string) {
   const config = configOf(cluster, id);
   await cluster.kill9('controller', id);
-  rmSync(readProperties(config)['log.dirs'], { recursive: true });
+  rmSync(readProperties(config)['log.dirs']!, { recursive: true });
   const format = ['storage', 'format', '--cluster-id', clusterId, '--config', config, '--no-initial-controllers'];
   await runCommand(process.execPath, [milena, ...format]);
   cluster.restart('controller', id);
 }
 
 /** Checks that `ids` are the voters, and that `id` has another directory than `before`. Returns the quorum. */
-async function expectReplaced(cluster: Cluster, { ids, id, before }) {
+async function expectReplaced(
+  cluster: Cluster,
+  { ids, id, before }: { ids: number[]; id: number; before: QuorumDescription },
+) {
   const after = await describeQuorum(cluster, ids);
   deepStrictEqual(after.voters.map((voter) => voter.id).sort(), ids.toSorted());
   expect(directoryOf(after, id) !== directoryOf(before, id), `voter ${id} has its old directory id`);
@@ -97,20 +108,22 @@ async function replaceDisks(cluster: Cluster, ids: number[]) {
   await replaceDisk(cluster, id, clusterId);
   const voter = [`--controller-id=${id}`, `--controller-directory-id=${directoryOf(before, id)}`];
   await expectOutcome(quorumCommand(cluster, 'remove-controller', ...voter), 0, /^$/);
-  const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP');
+  const gateway = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'HTTP');
   const response = await fetchFrom(gateway, '/milena.admin.v1.QuorumService/ReplaceVoter', {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify({ nodeId: id, timeout: '60s' }),
   });
   const text = await response.text();
-  expect(response.ok && JSON.parse(text).changed === true, `ReplaceVoter: ${text}`);
+  expect(response.ok, `ReplaceVoter: ${text}`);
+  const { changed }: AdminResponse<'QuorumService/ReplaceVoter'> = JSON.parse(text);
+  expect(changed === true, `ReplaceVoter: ${text}`);
   await expectReplaced(cluster, { ids, id, before });
 }
 
 async function rejectDuplicate(cluster: Cluster, ids: number[]) {
   const before = await describeQuorum(cluster, ids);
-  const id = ids.find((each) => each !== before.leaderId);
+  const id = ids.find((each) => each !== before.leaderId)!;
   const bootstrap = addressesOf(cluster, ids);
   await startJoiner(cluster, { id: DUPLICATE, model: id, bootstrap, set: { 'node.id': `${id}` } });
   const [address] = addressesOf(cluster, [DUPLICATE]);

@@ -1,5 +1,10 @@
 import type { Note } from '../harness/case-context.ts';
-import { kafkaMetadataQuorum, startJoiner, untilQuorum } from '../harness/clients/controllers.ts';
+import {
+  kafkaMetadataQuorum,
+  startJoiner,
+  untilQuorum,
+  type QuorumDescription,
+} from '../harness/clients/controllers.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
@@ -17,7 +22,7 @@ const boundMs = 60_000;
 
 /** What the tool prints of a command that may fail. */
 function features(cluster: Cluster, ...args: string[]) {
-  return kafkaTool('kafka-features', cluster.bootstrap, ...args).catch((error) => error.message);
+  return kafkaTool('kafka-features', cluster.bootstrap, ...args).catch((error: Error) => error.message);
 }
 
 /** Finalized level of kraft.version as Kafka's tool shows it. */
@@ -27,17 +32,18 @@ async function level(cluster: Cluster) {
 
 const upgrade = (cluster: Cluster) => features(cluster, 'upgrade', '--feature', `${feature}=1`);
 
-const allVote = (ids: number[]) => (quorum) =>
+const allVote = (ids: number[]) => (quorum: QuorumDescription) =>
   quorum.voters.length === ids.length && quorum.voters.every(({ id, lag }) => ids.includes(id) && lag >= 0 && lag < 50);
 
 /** The upgrade is rejected while a voter is down, because its directory ID is unknown. The error names that voter. */
 async function rejectedWithout(cluster: Cluster, ids: number[]) {
-  const [away, ...others] = ids;
+  const away = ids[0]!;
+  const others = ids.slice(1);
   for (const id of [away, ...others]) await cluster.kill9('broker', id);
   for (const id of others) cluster.restart('broker', id);
   const rejected = await until('the quorum of two to respond', boundMs, async () => {
     const text = await upgrade(cluster);
-    return /Could not upgrade|voter|controller/.test(text) && !/TimeoutException|NOT_CONTROLLER/.test(text) ? text : '';
+    return /Could not upgrade|voter|controller/.test(text) && !/TimeoutException|NOT_CONTROLLER/.test(text) && text;
   });
   expect(
     new RegExp(`(voter|controller) ${away} has not `).test(rejected),
@@ -52,7 +58,7 @@ async function rejectedWithout(cluster: Cluster, ids: number[]) {
 async function forgetsTheSetting(cluster: Cluster, ids: number[], servers: string[]) {
   for (const id of ids) {
     const { argv } = cluster.process('broker', id);
-    const config = argv[argv.indexOf('--config') + 1];
+    const config = argv[argv.indexOf('--config') + 1]!;
     const { 'controller.quorum.voters': _former, ...rest } = readProperties(config);
     writeProperties(config, { ...rest, 'controller.quorum.bootstrap.servers': servers.join() });
     cluster.signal('broker', id, 'SIGTERM');
@@ -81,8 +87,8 @@ export async function run(note: Note) {
     );
     note(`kraft.version 1, voters ${voters.map(({ id }) => id).join(', ')}`);
     const set = { 'process.roles': 'controller', 'controller.quorum.voters': '' };
-    const config = await startJoiner(cluster, { id: 14, model: ids[0], bootstrap: servers, set });
-    const follows = ({ observers }) => observers.some(({ id }) => id === 14);
+    const config = await startJoiner(cluster, { id: 14, model: ids[0]!, bootstrap: servers, set });
+    const follows = ({ observers }: QuorumDescription) => observers.some(({ id }) => id === 14);
     await untilQuorum('14 to follow', cluster, ids, follows);
     await kafkaMetadataQuorum(cluster.bootstrap, { config, args: ['add-controller'] });
     await untilQuorum('14 to vote', cluster, ids, allVote([...ids, 14]));

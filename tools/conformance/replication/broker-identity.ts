@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
+import { milena, milenaJson, type Cluster, type ClusterProcess } from '../harness/cluster.ts';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { propertiesModelledOn, readProperties, reservePort, writeProperties } from '../harness/properties.ts';
@@ -17,7 +17,7 @@ const topic = 'identity';
 const records = 50_000;
 
 /** The properties file of a process, as its argv names it. */
-const configOf = (process_) => process_.argv[process_.argv.indexOf('--config') + 1];
+const configOf = (process_: ClusterProcess) => process_.argv[process_.argv.indexOf('--config') + 1]!;
 
 /**
  * Starts a second broker 1 with its own data. It must exit with an error that names the ID and its holder's address.
@@ -39,13 +39,13 @@ async function impostor(cluster: Cluster, clusterId: string, note: Note) {
   });
   await format(clusterId, config);
   const argv = original.argv.map((word) => (word === configOf(original) ? config : word));
-  const outcome = await runCommand(argv[0], argv.slice(1), { cwd: original.cwd, anyExit: true, timeoutMs: 20_000 });
-  const line = outcome.stderr.trim().split('\n').at(-1);
+  const outcome = await runCommand(argv[0]!, argv.slice(1), { cwd: original.cwd, anyExit: true, timeoutMs: 20_000 });
+  const line = outcome.stderr.trim().split('\n').at(-1)!;
   expect(
     outcome.code !== 0 && outcome.code !== null,
     `the second broker 1 ended with ${outcome.code ?? outcome.signal}`,
   );
-  const holder = cluster.listener('broker', 1, 'PLAINTEXT').split(':').at(-1);
+  const holder = cluster.listener('broker', 1, 'PLAINTEXT').split(':').at(-1)!;
   expect(/\b1\b/.test(line) && line.includes(holder), `it does not name the id and the holder: ${line}`);
   note(`exit code ${outcome.code}: ${line.slice(0, 300)}`);
   expect(cluster.isAlive('broker', 1), 'the rightful broker 1 is gone');
@@ -58,7 +58,7 @@ async function format(clusterId: string, config: string) {
 /** Empties the log directory of a stopped broker and formats it again. */
 async function wipe(cluster: Cluster, clusterId: string, id: number) {
   const config = configOf(cluster.process('broker', id));
-  const directory = readProperties(config)['log.dirs'];
+  const directory = readProperties(config)['log.dirs']!;
   for (const name of readdirSync(directory)) {
     const path = join(directory, name);
     if (path !== config && path !== dirname(config)) rmSync(path, { recursive: true });
@@ -91,7 +91,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     // The killed process stays in the ISRs until it is fenced, which would pass for a broker that has caught up.
     await until('broker 2 to leave the ISRs', 30_000, async () => {
       for (const id of [1, 3]) {
-        const { partitions } = (await metadataOf(cluster.listener('broker', id, 'PLAINTEXT'), topic)).topics[0];
+        const { partitions } = (await metadataOf(cluster.listener('broker', id, 'PLAINTEXT'), topic)).topics[0]!;
         if (partitions.some(({ isrs }) => isrs.some((member) => member.id === 2))) return false;
       }
       return true;
@@ -100,7 +100,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     cluster.restart('broker', 2);
     let samples = 0;
     await until('broker 2 to be refilled', 60_000, async () => {
-      const partitions = (await metadataOf(cluster.bootstrap, topic)).topics[0].partitions;
+      const partitions = (await metadataOf(cluster.bootstrap, topic)).topics[0]!.partitions;
       for (const { partition, leader, isrs } of partitions) {
         const inSync = isrs.some(({ id }) => id === 2);
         expect(leader !== 2 || inSync, `broker 2 leads partition ${partition} outside its ISR`);
@@ -114,7 +114,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const alone = cluster.listener('broker', 2, 'PLAINTEXT');
     await until('broker 2 to lead everything', 30_000, async () => {
       const metadata = await metadataOf(alone, topic).catch(() => undefined);
-      return metadata?.topics[0].partitions.every(({ leader }) => leader === 2);
+      return metadata?.topics[0]!.partitions.every(({ leader }) => leader === 2);
     });
     const rows = await readAll(alone, topic);
     expect(

@@ -27,13 +27,16 @@ const outageMs = 5_000;
 /** Timeouts that a busy machine cannot reach, so that every fencing or election is due to the firewall. */
 const set = ['broker.session.timeout.ms=20000', 'controller.quorum.fetch.timeout.ms=4000'];
 
-const addresses = (cluster: Cluster, role: ProcessRole, ids) =>
+const addresses = (cluster: Cluster, role: ProcessRole, ids: readonly number[]) =>
   ids.map((id) => cluster.listener(role, id, role === 'broker' ? 'INTERNAL' : 'CONTROLLER'));
 
 /** Each outage resolves when it may end. */
-const OUTAGES = {
-  async 'resets between a leader and the other nodes'(cluster: Cluster, firewall) {
-    const { leader } = (await metadataOf(cluster.bootstrap, topic)).topics[0].partitions[0];
+const OUTAGES: Record<
+  string,
+  (cluster: Cluster, firewall: Awaited<ReturnType<typeof installFirewall>>) => Promise<void>
+> = {
+  async 'resets between a leader and the other nodes'(cluster, firewall) {
+    const { leader } = (await metadataOf(cluster.bootstrap, topic)).topics[0]!.partitions[0]!;
     const controllers = cluster.ids('controller');
     const others = cluster.ids('broker').filter((id) => id !== leader);
     const ofOthers = [...addresses(cluster, 'controller', controllers), ...addresses(cluster, 'broker', others)];
@@ -44,7 +47,7 @@ const OUTAGES = {
   async 'resets between a standby and the active controller'(cluster, firewall) {
     const active = await cluster.activeController();
     const before = await fencingMetrics(cluster);
-    const standby = cluster.ids('controller').find((id) => id !== active);
+    const standby = cluster.ids('controller').find((id) => id !== active)!;
     await firewall.reject([standby], addresses(cluster, 'controller', [active]));
     await delay(outageMs);
     expect((await fencingMetrics(cluster)).epoch === before.epoch, 'the standby deposed the active controller');
@@ -57,7 +60,7 @@ const OUTAGES = {
 };
 
 /** Runs an outage while a producer writes with acks=1, and returns what went wrong. */
-async function underLoad(cluster: Cluster, producer: string, outage) {
+async function underLoad(cluster: Cluster, producer: string, outage: () => Promise<void>) {
   const client = { 'enable.idempotence': false, acks: 1 };
   const load = await startLoad({ ...cluster, topic, partitions, producer, set: client, directory: cluster.data });
   try {

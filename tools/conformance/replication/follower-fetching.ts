@@ -35,7 +35,7 @@ const settings = [
 /** Starts a consumer that prints one value per line. */
 function startConsumer(command: string, args: string[]) {
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'ignore'] });
-  const values = [];
+  const values: string[] = [];
   createInterface({ input: child.stdout }).on('line', (line) => values.push(line));
   return { child, values };
 }
@@ -75,9 +75,9 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     return valueOf(text, name, labels) ?? 0;
   };
   const address = cluster.listener('broker', leader, 'PLAINTEXT');
-  const produce = (value: string, acks) =>
+  const produce = (value: string, acks: 'all' | number) =>
     runCommand('kcat', ['-b', address, '-P', '-t', topic, '-X', `acks=${acks}`], { input: `${value}\n` });
-  let consumers = [];
+  let consumers: ReturnType<typeof startConsumers> = [];
   const expectRead = (...values: string[]) =>
     until(`both consumers to read ${values.join()}`, boundMs, () =>
       consumers.every((each) => each.values.join() === values.join()),
@@ -107,7 +107,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
       ),
     );
     const report = `bytes that brokers 1 to 4 sent to consumers: ${sent.join(', ')}`;
-    expect(sent[0] === 0 && sent[1] > 0 && sent[2] === sent[1] && sent[3] === 0, report);
+    expect(sent[0] === 0 && sent[1]! > 0 && sent[2] === sent[1] && sent[3] === 0, report);
     note(report);
   } catch (error) {
     throw withDetails(error, `the consumers read ${JSON.stringify(consumers.map(({ values }) => values))}`);

@@ -3,6 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../harness/case-context.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
 import { loadMilenaClient } from '../harness/clients/milena-zookeeper.ts';
+import type { Cluster } from '../harness/cluster.ts';
+import type { Traffic } from '../harness/grpc-proxy.ts';
 import { killsUnderLoad } from '../harness/kills-under-load.ts';
 import { expect, spread, until } from '../harness/process.ts';
 import { withProxiedCluster } from '../harness/proxied-cluster.ts';
@@ -30,12 +32,12 @@ const wantedCalls = [
 ];
 
 /** Runs `work` while a client creates znodes at the shim, then checks that every acknowledged znode exists. */
-async function whileWritingZnodes(cluster, note: Note, work) {
+async function whileWritingZnodes(cluster: Cluster, note: Note, work: () => Promise<unknown>) {
   const { callTo, open } = await loadMilenaClient();
-  const address = cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER');
+  const address = cluster.listener('zookeeper', cluster.ids('zookeeper')[0]!, 'ZOOKEEPER');
   const { session, request } = open(address, { timeoutMs: 40_000 });
-  const acknowledged = [];
-  const latencies = [];
+  const acknowledged: string[] = [];
+  const latencies: number[] = [];
   let isWriting = true;
   async function write() {
     for (let number = 0; isWriting; number += 1) {
@@ -52,11 +54,10 @@ async function whileWritingZnodes(cluster, note: Note, work) {
     await until('a znode write after the last kill', 30_000, () => acknowledged.length > before);
     isWriting = false;
     await writing;
-    const children = await until(
-      'the list of znodes',
-      30_000,
-      async () => (await request(callTo.getChildren('/'))).value,
-    );
+    const children = await until('the list of znodes', 30_000, async () => {
+      const result = await request(callTo.getChildren('/'));
+      return result.ok && result.value;
+    });
     const lost = acknowledged.filter((name) => !children.names.includes(name));
     expect(lost.length === 0, `acknowledged znodes are lost: ${lost.join(', ')}`);
     note(`${acknowledged.length} znodes acknowledged, none lost: ${spread(latencies)}`);
@@ -67,8 +68,8 @@ async function whileWritingZnodes(cluster, note: Note, work) {
 }
 
 /** The control: the proxies count the framed stream of a follower, which then falls back to gRPC and catches up. */
-async function checkFramedIsCounted(cluster, traffic, note: Note) {
-  const [id] = cluster.ids('broker');
+async function checkFramedIsCounted(cluster: Cluster, traffic: Traffic, note: Note) {
+  const id = cluster.ids('broker')[0]!;
   await cluster.kill9('broker', id);
   cluster.restart('broker', id, ['--set', 'replica.fetch.transport=framed']);
   await until('a connection that is not HTTP/2', 60_000, () => traffic.nonHttp2Connections > 0);
@@ -80,7 +81,7 @@ export async function run(note: Note) {
   await withProxiedCluster(set, async ({ cluster, traffic, directConnections }) => {
     await whileWritingZnodes(cluster, note, () => killsUnderLoad(cluster, rounds, note));
     const gateway = adminCallers['JSON over HTTP']({
-      http: cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP'),
+      http: cluster.listener('gateway', cluster.ids('gateway')[0]!, 'HTTP'),
     });
     await gateway('TopicService/CreateTopic', {
       topic: { name: 'topics/by-gateway', partitionCount: 1, replicationFactor: 3 },

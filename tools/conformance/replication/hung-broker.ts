@@ -26,14 +26,14 @@ const replacedWithinMs = 3_000;
 const pauseMs = 3_000;
 const partitions = 3;
 
-async function createTopic({ bootstrap }, topic: string) {
+async function createTopic({ bootstrap }: Cluster, topic: string) {
   const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
   await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
   await untilFullIsr(bootstrap, topic);
 }
 
 /** Pauses the given controllers while `during` runs and for at least `pauseMs`, and returns the result of `during`. */
-async function pauseControllers(cluster: Cluster, ids: number[], during) {
+async function pauseControllers(cluster: Cluster, ids: number[], during?: () => Promise<number>) {
   await untilFastFencingAllowed(cluster);
   for (const id of ids) cluster.signal('controller', id, 'SIGSTOP');
   const [result] = await Promise.all([during?.(), delay(pauseMs)]).finally(() => {
@@ -59,11 +59,11 @@ async function hangControllers(cluster: Cluster, note: Note) {
   await pauseControllers(cluster, cluster.ids('controller'));
   const active = await cluster.activeController();
   // In ZooKeeper mode, a controller is replaced only when its ZooKeeper session expires.
-  if (!cluster.hasQuorum) return pauseControllers(cluster, [active]);
+  if (!cluster.hasQuorum) return void (await pauseControllers(cluster, [active]));
   const others = cluster.ids('controller').filter((id) => id !== active);
   const tookMs = await pauseControllers(cluster, [active], () => untilOneIsActive(cluster, others));
   note(`active controller replaced after ${tookMs} ms`);
-  expect(tookMs <= replacedWithinMs, `the active controller was replaced after ${tookMs} ms`);
+  expect(tookMs! <= replacedWithinMs, `the active controller was replaced after ${tookMs} ms`);
 }
 
 async function hangBrokers(cluster: Cluster, note: Note) {

@@ -4,7 +4,7 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
 import { metadataOf, readAll } from '../harness/clients/kcat.ts';
-import { verifyLoad, startLoad } from '../harness/clients/load.ts';
+import { verifyLoad, startLoad, type Load } from '../harness/clients/load.ts';
 import { untilFastFencingAllowed } from '../harness/hung-brokers.ts';
 import { expect, median, spread, until } from '../harness/process.ts';
 
@@ -33,10 +33,10 @@ const rejoinWithinMs = 30_000;
 const failoverMsMax = { kraft: { median: 1_000, worst: 3_000 }, zookeeper: { median: 10_000, worst: 12_000 } };
 
 /** Time from the kill to the first acknowledgement of a record of that partition which was sent after the kill. */
-async function oneRound(cluster: Cluster, load, worstMs: number) {
+async function oneRound(cluster: Cluster, load: Load, worstMs: number) {
   await untilFastFencingAllowed(cluster);
   const metadata = await metadataOf(cluster.bootstrap, topic);
-  const { partition, leader } = metadata.topics[0].partitions[0];
+  const { partition, leader } = metadata.topics[0]!.partitions[0]!;
   const killed = performance.now();
   // CLOCK_MONOTONIC is one clock for both processes: performance.timeOrigin does not enter.
   const killedOnMonotonic = Number(process.hrtime.bigint()) / 1e6;
@@ -47,9 +47,9 @@ async function oneRound(cluster: Cluster, load, worstMs: number) {
       .find((each) => each.partition === partition && each.error === undefined && each.sent > killedOnMonotonic);
     return row?.done;
   });
-  const leaderAfter = (await metadataOf(cluster.bootstrap, topic)).topics[0].partitions.find(
+  const leaderAfter = (await metadataOf(cluster.bootstrap, topic)).topics[0]!.partitions.find(
     (each) => each.partition === partition,
-  ).leader;
+  )!.leader;
   expect(
     leaderAfter !== leader,
     `broker ${leader} is dead and still shown as leader ${performance.now() - killed} ms later`,

@@ -5,7 +5,7 @@ import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { fencingMetrics, untilFastFencingAllowed } from '../harness/hung-brokers.ts';
 import { expect } from '../harness/process.ts';
-import { withProxiedCluster } from '../harness/proxied-cluster.ts';
+import { withProxiedCluster, type ProxiedCluster } from '../harness/proxied-cluster.ts';
 
 export const title =
   'no broker is fenced and no controller is elected with a latency of 100 ms each way between all nodes';
@@ -19,7 +19,7 @@ const heartbeatIntervalMs = 500;
 const topic = 'events';
 
 export async function run(note: Note) {
-  const work = async ({ cluster }) => {
+  const work = async ({ cluster }: ProxiedCluster) => {
     const { bootstrap, data: directory } = cluster;
     await milenaJson('topic', 'create', topic, '--partitions', '3', '--replication-factor', '3', '-b', bootstrap);
     await untilFastFencingAllowed(cluster);

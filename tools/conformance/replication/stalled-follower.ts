@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { metadataOf, readAll } from '../harness/clients/kcat.ts';
-import { verifyLoad, startLoad } from '../harness/clients/load.ts';
+import { verifyLoad, startLoad, type Load } from '../harness/clients/load.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { fencingMetrics, untilFastFencingAllowed } from '../harness/hung-brokers.ts';
 import { expect, until } from '../harness/process.ts';
@@ -21,16 +21,16 @@ const stallMs = 4_000;
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=20000'] });
   const { bootstrap } = cluster;
-  let load;
+  let load: Load | undefined;
   try {
     const shape = ['--partitions', '1', '--replication-factor', '3', '--config', 'min.insync.replicas=3'];
     await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
     const set = { 'enable.idempotence': false };
     load = await startLoad({ bootstrap, topic, partitions: 1, set, directory: cluster.data });
-    await until('the first write', 30_000, () => load.rows().length > 0);
+    await until('the first write', 30_000, () => load!.rows().length > 0);
     await untilFastFencingAllowed(cluster);
-    const { leader } = (await metadataOf(bootstrap, topic)).topics[0].partitions[0];
-    const follower = cluster.ids('broker').find((id) => id !== leader);
+    const { leader } = (await metadataOf(bootstrap, topic)).topics[0]!.partitions[0]!;
+    const follower = cluster.ids('broker').find((id) => id !== leader)!;
     cluster.signal('broker', follower, 'SIGSTOP');
     await delay(stallMs);
     cluster.signal('broker', follower, 'SIGCONT');

@@ -25,7 +25,7 @@ const recordBytes = 1_000;
 const rate = 2_000_000;
 
 /** Starts a move of all partitions to `target`, and returns the seconds from its first byte to its last. */
-async function timedMove(cluster: Cluster, target, start) {
+async function timedMove(cluster: Cluster, target: number, start: () => Promise<unknown>) {
   const received = async () => {
     await delay(100);
     const { text } = await monitorPage(cluster.monitor('broker', target), '/metrics');
@@ -43,13 +43,13 @@ async function timedMove(cluster: Cluster, target, start) {
   const [seconds] = await Promise.all([measure(), start()]);
   await until('the reassignment to complete', 30_000, async () => {
     const { topics } = await metadataOf(cluster.bootstrap, topic);
-    return topics[0].partitions.every(({ replicas }) => replicas.length === 1 && replicas[0].id === target);
+    return topics[0]!.partitions.every(({ replicas }) => replicas.length === 1 && replicas[0]!.id === target);
   });
   expect(seconds >= 12 && seconds <= 20, `the move to broker ${target} took ${seconds.toFixed(1)} s`);
   return seconds.toFixed(1);
 }
 
-async function withKafkaTool(cluster: Cluster, target) {
+async function withKafkaTool(cluster: Cluster, target: number) {
   const file = join(cluster.data, 'plan.json');
   const plan = partitions.map((partition) => ({ topic, partition, replicas: [target] }));
   writeFileSync(file, JSON.stringify({ version: 1, partitions: plan }));
@@ -61,8 +61,8 @@ async function withKafkaTool(cluster: Cluster, target) {
   return seconds;
 }
 
-async function callGateway(cluster: Cluster, target) {
-  const address = cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP');
+async function callGateway(cluster: Cluster, target: number) {
+  const address = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'HTTP');
   const placements = partitions.map((index) => ({ partitionIndex: index, replicaIds: [target] }));
   const response = await fetchFrom(address, '/milena.admin.v1.TopicService/ReassignPartitions', {
     method: 'POST',
@@ -75,7 +75,7 @@ async function callGateway(cluster: Cluster, target) {
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1, set: ['min.insync.replicas=1'] });
   const milena = (...args: string[]) => milenaJson(...args, '--bootstrap-server', cluster.bootstrap);
-  const reassign = (target, ...args: string[]) =>
+  const reassign = (target: number, ...args: string[]) =>
     milena('topic', 'reassign', topic, ...partitions.map((partition) => `${partition}=${target}`), ...args);
   const expectNoThrottle = () =>
     until('the throttle to be deleted', 15_000, async () => {
@@ -84,12 +84,12 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   try {
     const [first, second] = cluster.ids('broker');
     await milena('topic', 'create', topic, '--partitions', '3', '--replication-factor', '1');
-    await reassign(first, '--wait');
+    await reassign(first!, '--wait');
     await produceLines(cluster.bootstrap, topic, `${'x'.repeat(recordBytes)}\n`.repeat(records));
-    note(`kafka-reassign-partitions: ${await withKafkaTool(cluster, second)} s`);
-    note(`milena: ${await timedMove(cluster, first, () => reassign(first, '--throttle', `${rate}`))} s`);
+    note(`kafka-reassign-partitions: ${await withKafkaTool(cluster, second!)} s`);
+    note(`milena: ${await timedMove(cluster, first!, () => reassign(first!, '--throttle', `${rate}`))} s`);
     await expectNoThrottle();
-    note(`admin API: ${await timedMove(cluster, second, () => callGateway(cluster, second))} s`);
+    note(`admin API: ${await timedMove(cluster, second!, () => callGateway(cluster, second!))} s`);
     await expectNoThrottle();
   } finally {
     await cluster.stop();

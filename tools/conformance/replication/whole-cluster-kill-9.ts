@@ -1,6 +1,8 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { ProcessRole } from '@milena/model';
 import type { Note, CaseContext } from '../harness/case-context.ts';
+import { random } from '../harness/case-random.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { metadataOf, readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
@@ -43,8 +45,11 @@ async function isReady(cluster: Cluster, id: number) {
 }
 
 /** Runs one outage of all brokers and, if `killsControllers`, of all controllers. */
-async function outage(cluster: Cluster, { awayId, killsControllers, staysAwayMs }) {
-  const roles = killsControllers ? ['controller', 'broker'] : ['broker'];
+async function outage(
+  cluster: Cluster,
+  { awayId, killsControllers, staysAwayMs }: { awayId: number; killsControllers: boolean; staysAwayMs: number },
+) {
+  const roles: ProcessRole[] = killsControllers ? ['controller', 'broker'] : ['broker'];
   const victims = roles.flatMap((role) => cluster.ids(role).map((id) => ({ role, id })));
   for (const { role, id } of victims) if (cluster.isAlive(role, id)) cluster.signal(role, id, 'SIGKILL');
   for (const { role, id } of victims) await cluster.exited(role, id, 5_000);
@@ -73,8 +78,8 @@ export async function run(note: Note, { startCluster, rounds: requestedRounds }:
     const brokers = cluster.ids('broker');
     const led = [];
     for (let round = 0; round < rounds; round += 1) {
-      await pause(500 + Math.random() * 5_000);
-      const awayId = brokers[Math.floor(Math.random() * brokers.length)];
+      await pause(500 + random.next() * 5_000);
+      const awayId = random.pick(brokers);
       led.push(await outage(cluster, { awayId, killsControllers: round % 2 === 0, staysAwayMs }));
     }
     for (const id of brokers) await cluster.inEveryIsr(topic, id, 60_000);

@@ -1,8 +1,9 @@
 import { deepStrictEqual, match } from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
-import { json } from 'node:stream/consumers';
+import { text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
 import type { Note } from '../harness/case-context.ts';
 import { milena } from '../harness/cluster.ts';
@@ -11,8 +12,26 @@ import { expect, run as runCommand, until, withDetails } from '../harness/proces
 import { writeProperties } from '../harness/properties.ts';
 import { expectRejection } from '../harness/secured/expect-rejection.ts';
 import { startIssuer } from '../harness/secured/issuer.ts';
-import { startSecuredNode } from '../harness/secured/secured-node.ts';
-import { makeSecurityDirectory } from '../harness/secured/security-directory.ts';
+import { startSecuredNode, type SecuredNode } from '../harness/secured/secured-node.ts';
+import { makeSecurityDirectory, type SecurityDirectory } from '../harness/secured/security-directory.ts';
+
+/** The credentials of a REST request: `headers`, or a client certificate. */
+interface Caller {
+  headers?: { authorization?: string };
+  key?: Buffer;
+  cert?: Buffer;
+}
+
+interface Fixture {
+  directory: SecurityDirectory;
+  issuer: Awaited<ReturnType<typeof startIssuer>>;
+  node: SecuredNode;
+  ca: Buffer;
+  audit: () => string;
+  admin: { headers: { authorization: string } };
+  alice: { headers: { authorization: string } };
+  alicePem: string;
+}
 
 export const title =
   'the registry of milena init authenticates users, authorizes them by subject, may use only its topic, and survives hostile HTTP';
@@ -28,14 +47,16 @@ export const covers = [
 ];
 
 const basic = (user: string, password: string) => ({ authorization: `Basic ${btoa(`${user}:${password}`)}` });
-const showing = (pem) => ['-cert', pem, '-key', pem];
+const showing = (pem: string) => ['-cert', pem, '-key', pem];
 
 /** Sends a REST request. `as` has `headers`, or a client certificate's `key` and `cert`. */
-function rest({ node, ca }, as, method: string, path: string, body) {
+function rest<Body>({ node, ca }: Fixture, as: Caller, method: string, path: string, body?: object) {
   const headers = { ...as.headers, ...(body && { 'content-type': 'application/json' }) };
-  return new Promise((resolve, reject) => {
-    const onResponse = (response) =>
-      void json(response).then((parsed) => resolve({ status: response.statusCode, body: parsed }), reject);
+  return new Promise<{ status: number | undefined; body: Body }>((resolve, reject) => {
+    const onResponse = (response: IncomingMessage) =>
+      void text(response)
+        .then((received): Body => JSON.parse(received))
+        .then((parsed) => resolve({ status: response.statusCode, body: parsed }), reject);
     request(`https://${node.at.SCHEMAS}${path}`, { ...as, ca, method, headers, agent: false }, onResponse)
       .on('error', reject)
       .end(body && JSON.stringify(body));
@@ -43,27 +64,27 @@ function rest({ node, ca }, as, method: string, path: string, body) {
 }
 
 /** Like `rest`, but rejects with the status and the body unless the status is 200. */
-async function call(fixture, as, method: string, path: string, body) {
-  const response = await rest(fixture, as, method, path, body);
+async function call<Body>(fixture: Fixture, as: Caller, method: string, path: string, body?: object) {
+  const response = await rest<Body>(fixture, as, method, path, body);
   if (response.status !== 200) throw new Error(`${response.status} ${JSON.stringify(response.body)}`);
   return response.body;
 }
 
-const register = (fixture, as, subject: string, type) =>
-  call(fixture, as, 'POST', `/subjects/${subject}/versions`, { schema: JSON.stringify(type) });
+const register = (fixture: Fixture, as: Caller, subject: string, type: unknown) =>
+  call<{ id: number }>(fixture, as, 'POST', `/subjects/${subject}/versions`, { schema: JSON.stringify(type) });
 
-async function grpc({ node, directory }, as, method: string, body = {}) {
+async function grpc({ node, directory }: Fixture, as: readonly string[], method: string, body = {}) {
   const args = ['-cacert', directory.file('ca.crt'), ...as, '-d', JSON.stringify(body), node.at.REGISTRY];
   return (await runCommand(grpcurl(), [...args, `milena.${method}`])).stdout;
 }
 
 /** Runs a command through the gateway, with a client properties file of the security directory. */
-async function cli({ node, directory }, words: string, user = 'admin') {
+async function cli({ node, directory }: Fixture, words: string, user = 'admin') {
   const options = ['--admin-server', node.at.GRPC, '--command-config', directory.file(`${user}.properties`)];
   return (await runCommand(process.execPath, [milena, ...words.split(' '), ...options])).stdout;
 }
 
-async function authentication(fixture) {
+async function authentication(fixture: Fixture) {
   const { admin, alice, issuer, alicePem } = fixture;
   await register(fixture, admin, 'salaries-value', 'long');
   await register(fixture, alice, 'orders-value', 'string');
@@ -79,9 +100,9 @@ async function authentication(fixture) {
   }
 }
 
-async function subjectAcls(fixture) {
+async function subjectAcls(fixture: Fixture) {
   const { alice, node } = fixture;
-  const denials = [
+  const denials: [attempt: () => Promise<unknown>, audited: RegExp][] = [
     [() => register(fixture, alice, 'salaries-value', 'int'), /WRITE.*salaries-value/],
     [() => call(fixture, alice, 'GET', '/subjects/salaries-value/versions/1'), /READ.*salaries-value/],
     [() => call(fixture, alice, 'DELETE', '/subjects/orders-value'), /DELETE.*orders-value/],
@@ -98,10 +119,11 @@ async function subjectAcls(fixture) {
   expect(listed.includes('orders-value') && !listed.includes('salaries'), `alice sees ${listed}`);
 }
 
-async function grpcListener(fixture) {
+async function grpcListener(fixture: Fixture) {
   const { alice, alicePem, directory } = fixture;
   const withPassword = ['-H', `authorization: ${alice.headers.authorization}`];
-  const forward = (as) => () => grpc(fixture, as, 'registry.v1.RegistryService/Forward', { principal: 'User:admin' });
+  const forward = (as: readonly string[]) => () =>
+    grpc(fixture, as, 'registry.v1.RegistryService/Forward', { principal: 'User:admin' });
   for (const as of [withPassword, showing(alicePem)]) {
     const listed = await grpc(fixture, as, 'admin.v1.SchemaService/ListSubjects');
     expect(listed.includes('orders-value') && !listed.includes('salaries'), `alice sees ${listed}`);
@@ -113,7 +135,7 @@ async function grpcListener(fixture) {
 }
 
 /** A stolen certificate of a registry gives access to `_schemas` alone, although all users may read all topics. */
-async function ownIdentity(fixture) {
+async function ownIdentity(fixture: Fixture) {
   const { node, directory } = fixture;
   await node.admin('topic create orders');
   await node.admin('acl allow * READ topic *');
@@ -129,16 +151,16 @@ async function ownIdentity(fixture) {
 }
 
 /** Sends raw bytes, and resolves to the status of the response; 0 if the connection was closed without one. */
-function rawStatus({ node, ca }, bytes: string) {
+function rawStatus({ node, ca }: Fixture, bytes: string) {
   const [host, port] = node.at.SCHEMAS.split(':');
-  return new Promise((resolve) => {
-    const socket = connect({ host, port: Number(port), ca }, () => socket.write(bytes));
-    socket.once('data', (chunk) => (resolve(Number(chunk.toString().split(' ')[1])), socket.destroy()));
+  return new Promise<number>((resolve) => {
+    const socket = connect({ host: host!, port: Number(port), ca }, () => socket.write(bytes));
+    socket.once('data', (chunk: Buffer) => (resolve(Number(chunk.toString().split(' ')[1])), socket.destroy()));
     socket.on('error', () => {}).once('close', () => resolve(0));
   });
 }
 
-async function hostileInput(fixture) {
+async function hostileInput(fixture: Fixture) {
   const { admin } = fixture;
   const head = (line: string, more = '') =>
     `${line}\r\nhost: a\r\nauthorization: ${admin.headers.authorization}\r\n${more}\r\n`;
@@ -166,11 +188,14 @@ async function hostileInput(fixture) {
   }
   const large = { type: 'record', name: 'Large', doc: 'x'.repeat(500_000), fields: [] };
   const { id } = await register(fixture, admin, 'large-value', large);
-  deepStrictEqual(JSON.parse((await call(fixture, admin, 'GET', `/schemas/ids/${id}`)).schema), large);
+  deepStrictEqual(
+    JSON.parse((await call<{ schema: string }>(fixture, admin, 'GET', `/schemas/ids/${id}`)).schema),
+    large,
+  );
 }
 
 /** The registry caches verified passwords, and the access rules. Neither may outlive a change. */
-async function revocation(fixture) {
+async function revocation(fixture: Fixture) {
   const { alice, node } = fixture;
   const becomes = (status: number) =>
     until(
@@ -190,7 +215,7 @@ export async function run(note: Note) {
   const issuer = await startIssuer();
   let node;
   try {
-    const roles = directory.keys['process.roles'];
+    const roles = directory.keys['process.roles']!;
     const set = { ...issuer.keys, 'process.roles': roles, 'sasl.enabled.mechanisms': 'SCRAM-SHA-512,OAUTHBEARER' };
     node = await startSecuredNode(directory, { set });
     const password = randomUUID();
@@ -200,7 +225,7 @@ export async function run(note: Note) {
       node,
       ca: readFileSync(directory.file('ca.crt')),
       audit: () => readFileSync(directory.file('node-1.audit'), 'utf8'),
-      admin: { headers: basic('admin', directory.admin['sasl.password']) },
+      admin: { headers: basic('admin', directory.admin['sasl.password']!) },
       alice: { headers: basic('alice', password) },
       alicePem: await directory.certificate('alice'),
     };

@@ -3,13 +3,23 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProcessRole } from '@milena/model';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { adminCallers, runGrpcurl } from '../harness/clients/admin-callers.ts';
+import { adminCallers, runGrpcurl, type AdminError } from '../harness/clients/admin-callers.ts';
+import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
 import { milena, type Cluster } from '../harness/cluster.ts';
 import { grpcurl } from '../harness/prerequisites.ts';
 import { expect, run as runTool, until } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
 import { clientCredentials } from '../harness/secured/client-security.ts';
 import { orderSchema } from '../harness/seed-schemas.ts';
+
+interface Context {
+  cluster: Cluster;
+  /** The gRPC addresses of the gateway and of the first registry. */
+  gateway: string;
+  registry: string;
+  schema: (words: string, pattern?: RegExp, options?: { code?: number; at?: string }) => Promise<string>;
+  note: Note;
+}
 
 export const title =
   'milena schema and grpcurl manage subjects through a gateway and at a registry, as their caller, also while an instance is paused';
@@ -41,10 +51,10 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 1, registries: 2 });
   try {
     for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cluster.data, name), text);
-    const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
-    const registry = cluster.listener('registry', cluster.ids('registry')[0], 'GRPC');
+    const gateway = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
+    const registry = cluster.listener('registry', cluster.ids('registry')[0]!, 'GRPC');
     /** Runs `milena schema`, and expects its exit code and a pattern in its output. Returns its standard output. */
-    const schema = async (words, pattern = /^/, { code = 0, at = gateway } = {}) => {
+    const schema = async (words: string, pattern = /^/, { code = 0, at = gateway } = {}) => {
       const args = [milena, 'schema', ...words.split(' '), '--admin-server', at];
       const result = await runTool(process.execPath, args, { anyExit: true, cwd: cluster.data });
       const output = result.stdout + result.stderr;
@@ -69,7 +79,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   }
 }
 
-async function evolve({ cluster, schema }) {
+async function evolve({ cluster, schema }: Context) {
   await schema('register orders-value v1.avsc', /^Registered version 1 of subject orders-value, with id 1\./);
   await schema('check orders-value breaking.avsc', /incompatible at level BACKWARD:\n- .*customer/, { code: 1 });
   await schema('register orders-value v2.avsc --dry-run', /would become version 2/);
@@ -86,7 +96,7 @@ async function evolve({ cluster, schema }) {
   );
 }
 
-async function reference({ gateway, schema }) {
+async function reference({ gateway, schema }: Context) {
   const files = ['currency', 'money'].map((name) => `--reference-file shop/${name}.proto=${name}.proto`).join(' ');
   await schema(`register invoices-value invoice.proto ${files}`);
   const call = adminCallers.grpcurl({ grpc: gateway });
@@ -94,36 +104,37 @@ async function reference({ gateway, schema }) {
     name: 'subjects/invoices-value',
     includeImports: true,
   });
-  deepStrictEqual(found.schema.references, [
+  deepStrictEqual(found.schema!.references, [
     { name: 'shop/money.proto', subject: 'subjects/shop/money.proto', version: 1 },
   ]);
   deepStrictEqual(
-    found.imports.map(({ name }) => name),
+    found.imports!.map(({ name }) => name),
     ['shop/currency.proto', 'shop/money.proto'],
   );
   await schema('referrers shop/money.proto', /^invoices-value +1 /m);
   await schema('delete subjects/shop/money.proto', /POLICY_VIOLATION/, { code: 1 });
 }
 
-async function importSchema({ schema }) {
+async function importSchema({ schema }: Context) {
   await schema('mode old --set IMPORT', /^IMPORT\n/);
   await schema(
     'register old breaking.avsc --import-id 700 --import-version 3',
     /version 3 of subject old, with id 700/,
   );
-  const listed = JSON.parse(await schema('list --filter type=AVRO -o json'));
+  const listed: CliOutputs['schema list'] = JSON.parse(await schema('list --filter type=AVRO -o json'));
   deepStrictEqual(
-    listed.map(({ name, latest }) => `${name} ${latest.schemaId}`),
+    listed.map(({ name, latest }) => `${name} ${latest!.schemaId}`),
     ['subjects/old 700', 'subjects/orders-value 2'],
   );
 }
 
-async function callDirectly({ registry, schema }) {
+async function callDirectly({ registry, schema }: Context) {
   const { stdout } = await runGrpcurl(registry, 'describe', 'milena.admin.v1.SchemaService');
   expect(stdout.includes('// Lists the subjects'), `reflection at the registry returns: ${stdout}`);
   const direct = adminCallers.grpcurl({ grpc: registry });
-  const { code, details } = await direct('SchemaService/GetSubjectVersion', { name: 'orders-value' }).catch(
-    (error) => error,
+  const { code, details } = await direct('SchemaService/GetSubjectVersion', { name: 'orders-value' }).then(
+    () => ({ code: 'OK', details: 'no error' }),
+    (error: AdminError) => error,
   );
   expect(
     code === 'INVALID_ARGUMENT' && details.includes('must be subjects/<subject>'),
@@ -134,7 +145,7 @@ async function callDirectly({ registry, schema }) {
   expect((await schema('get large')).length > 200_000, 'the gateway does not return the large schema');
 }
 
-async function authorize({ cluster, gateway, registry, schema }) {
+async function authorize({ cluster, gateway, registry, schema }: Context) {
   const file = (name: string) => join(cluster.data, 'security', name);
   const asAdmin = ['--admin-server', gateway, '--command-config', file('admin.properties')];
   await runTool(process.execPath, [milena, 'acl', 'deny', 'app', 'ALL', 'subject', 'old', ...asAdmin]);
@@ -170,11 +181,11 @@ async function authorize({ cluster, gateway, registry, schema }) {
 }
 
 function configOf(cluster: Cluster, role: ProcessRole) {
-  const { argv } = cluster.process(role, cluster.ids(role)[0]);
-  return argv[argv.indexOf('--config') + 1];
+  const { argv } = cluster.process(role, cluster.ids(role)[0]!);
+  return argv[argv.indexOf('--config') + 1]!;
 }
 
-async function failOver({ cluster, gateway, schema, note }) {
+async function failOver({ cluster, gateway, schema, note }: Context) {
   const call = adminCallers.grpcurl({ grpc: gateway });
   // The second round pauses the instance to which the gateway has failed over.
   for (const id of cluster.ids('registry')) {

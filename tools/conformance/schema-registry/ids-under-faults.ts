@@ -1,9 +1,11 @@
 // Writers at three instances conflict all the time, while instances and the leader of `_schemas` are killed and stopped.
 // After each fault every instance must register again, and in the end each must agree with all responses (decision 84).
 import { setTimeout as delay } from 'node:timers/promises';
+import type { ProcessRole } from '@milena/model';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { metadataOf } from '../harness/clients/kcat.ts';
 import type { Cluster } from '../harness/cluster.ts';
+import { messageOf } from '../harness/message-of.ts';
 import { expect, until } from '../harness/process.ts';
 import { SchemaLedger } from '../harness/schema-ledger.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
@@ -37,9 +39,9 @@ const EAGER_COMPACTION = [
 /** Starts the writers. `progress` waits until each of these instances has completed a round that began after the call. */
 function startWriters(cluster: Cluster, ledger: SchemaLedger) {
   const ids = cluster.ids('registry');
-  const startedAt = new Map();
-  const errors = new Map();
-  const stopped = new Set();
+  const startedAt = new Map<number, number>();
+  const errors = new Map<number, string>();
+  const stopped = new Set<number>();
   let isWriting = true;
   async function write(id: number) {
     while (isWriting) {
@@ -50,7 +52,7 @@ function startWriters(cluster: Cluster, ledger: SchemaLedger) {
         await ledger.addSubject(registryCalls(cluster, id), registryCalls(cluster, reader, READ_TIMEOUT_MS));
         startedAt.set(id, at);
       } catch (error) {
-        errors.set(id, error.message);
+        errors.set(id, messageOf(error));
       }
       await delay(PAUSE_MS);
     }
@@ -62,8 +64,8 @@ function startWriters(cluster: Cluster, ledger: SchemaLedger) {
     async progress(during: string) {
       const since = performance.now();
       for (const id of ids.filter((each) => !stopped.has(each)))
-        await until(`registry ${id} to register ${during}`, RECOVERY_MS, () => startedAt.get(id) > since).catch(
-          (error) => {
+        await until(`registry ${id} to register ${during}`, RECOVERY_MS, () => startedAt.get(id)! > since).catch(
+          (error: Error) => {
             throw new Error(`${error.message}; its last error: ${errors.get(id)}`);
           },
         );
@@ -79,11 +81,14 @@ const leaderOf = (cluster: Cluster) =>
   until(`a leader of ${TOPIC}`, RECOVERY_MS, async () => {
     const metadata = await metadataOf(cluster.bootstrap, TOPIC).catch(() => undefined);
     const leader = metadata?.topics[0]?.partitions[0]?.leader;
-    return leader > 0 ? leader : undefined;
+    return leader !== undefined && leader > 0 ? leader : undefined;
   });
 
 /** Kills or stops a process, requires the other instances to go on, and brings the process back. */
-async function outage({ cluster, writers, note }, { role, id, signal }) {
+async function outage(
+  { cluster, writers, note }: { cluster: Cluster; writers: ReturnType<typeof startWriters>; note: Note },
+  { role, id, signal }: { role: ProcessRole; id: number; signal: NodeJS.Signals },
+) {
   const startMs = performance.now();
   if (role === 'registry') writers.stopped.add(id);
   await (signal === 'SIGKILL' ? cluster.kill9(role, id) : cluster.signal(role, id, signal));
@@ -103,14 +108,14 @@ async function outage({ cluster, writers, note }, { role, id, signal }) {
 
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 3, registries: 3, set: EAGER_COMPACTION });
-  const violations = [];
+  const violations: string[] = [];
   const ledger = new SchemaLedger((message) => violations.push(message));
   const writers = startWriters(cluster, ledger);
   const registries = cluster.ids('registry');
   try {
     await writers.progress('before any fault');
-    for (const [index, signal] of ['SIGSTOP', 'SIGKILL'].entries()) {
-      await outage({ cluster, writers, note }, { role: 'registry', id: registries[index], signal });
+    for (const [index, signal] of (['SIGSTOP', 'SIGKILL'] as const).entries()) {
+      await outage({ cluster, writers, note }, { role: 'registry', id: registries[index]!, signal });
       await outage({ cluster, writers, note }, { role: 'broker', id: await leaderOf(cluster), signal });
     }
     const verifyAll = () => Promise.all(registries.map((id) => ledger.verify(registryCalls(cluster, id))));

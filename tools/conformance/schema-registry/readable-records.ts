@@ -2,15 +2,34 @@ import { deepStrictEqual, match, strictEqual } from 'node:assert';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { startClient } from '../harness/client-matrix/conversation.ts';
-import { milena } from '../harness/cluster.ts';
-import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
+import { startClient, type RunningClient } from '../harness/client-matrix/conversation.ts';
+import type { FullAdminResponse } from '../harness/clients/admin-messages.ts';
+import { milena, type Cluster } from '../harness/cluster.ts';
+import { adminCalls, consoleUrl, type HttpAdminCall } from '../harness/console/admin-calls.ts';
 import { serializersPython } from '../harness/prerequisites.ts';
-import { expect, run as runProgram, until } from '../harness/process.ts';
+import { expect, run as runProgram, until, type RunOptions, type RunResult } from '../harness/process.ts';
 import { readProperties, writeProperties } from '../harness/properties.ts';
-import { registryCalls, registryUrls } from '../harness/schema-registry.ts';
+import { registryCalls, registryUrls, type RegistryCall } from '../harness/schema-registry.ts';
 import { clientCredentials } from '../harness/secured/client-security.ts';
-import { loadFormats } from '../harness/serializers/formats.ts';
+import { loadFormats, type FormatSample, type SerializerActions } from '../harness/serializers/formats.ts';
+
+interface Context {
+  cluster: Cluster;
+  /** The gRPC address of the first gateway. */
+  gateway: string;
+  cli: (command: readonly string[], options?: RunOptions) => Promise<RunResult>;
+  admin: HttpAdminCall;
+  python: RunningClient<SerializerActions>;
+  formats: FormatSample[];
+  registry: RegistryCall;
+  note: Note;
+}
+
+/** A value whose schema is unknown, decoded by the numbers of its fields. */
+interface GuessedValue {
+  json: Record<string, unknown>;
+  error: string;
+}
 
 export const title = "the gateway and the CLI decode what Confluent's serializers write, and encode what they read";
 export const needs = ['serializers'];
@@ -26,7 +45,7 @@ export const covers = [
 ];
 
 const SERIALIZERS = join(import.meta.dirname, '..', 'harness', 'serializers');
-const FILES = {
+const FILES: Record<string, string> = {
   'indirect-avro': 'order.avsc',
   'indirect-json': 'order.json',
   'indirect-protobuf': 'order.proto',
@@ -36,26 +55,33 @@ const COUNTER = { type: 'record', name: 'Counter', fields: [{ name: 'count', typ
 const MANY = 50_000;
 const counter = (index: number) => `{"count":${2n ** 63n - 1n - BigInt(index)}}`;
 const linesOf = (text: string) => text.trimEnd().split('\n');
-const jsonOf = ({ records }) => records.map(({ decodedValue }) => JSON.parse(decodedValue.json));
+const jsonOf = ({ records }: Pick<FullAdminResponse<'RecordService/ListRecords'>, 'records'>): unknown[] =>
+  records.map(({ decodedValue }) => JSON.parse(decodedValue!.json));
+
+/** The value in a line of `milena consume -f json`. */
+function guessedValueIn(line: string) {
+  const { decodedValue }: { decodedValue: GuessedValue } = JSON.parse(line);
+  return decodedValue;
+}
 
 /** Each format is written by the serializer, the CLI and the gateway, and read by all three and with its files. */
-async function roundTrips({ cli, admin, python, formats }) {
+async function roundTrips({ cli, admin, python, formats }: Context) {
   for (const { name: topic, format, value } of formats) {
     const parent = `topics/${topic}`;
     const values = ['serializer', 'cli', 'gateway'].map((name) => ({ ...value, name }));
     const texts = values.map((each) => JSON.stringify(each));
-    await python.call('write', { topic, format, setting: 'default', values: [texts[0]] });
+    await python.call('write', { topic, format, setting: 'default', values: [texts[0]!] });
     const message = format.message ? ['--value-message', format.message] : [];
     await cli(['produce', topic, '--value-subject', `${topic}-value`, ...message], { input: texts[1] });
     const valueSerde = { format: 'SERDE_FORMAT_REGISTRY', messageName: format.message };
-    await admin('RecordService/ProduceRecords', { parent, valueSerde, records: [{ value: texts[2] }] });
+    await admin('RecordService/ProduceRecords', { parent, valueSerde, records: [{ value: texts[2]! }] });
 
-    const parse = (text: string) => JSON.parse(text);
+    const parse = (text: string): unknown => JSON.parse(text);
     const consume = async (...args: string[]) =>
       linesOf((await cli(['consume', topic, '-e', ...args])).stdout).map(parse);
     deepStrictEqual((await python.call('read', { topics: [topic], format, count: 3 })).map(parse), values);
     deepStrictEqual(await consume(), values);
-    deepStrictEqual(await consume('--value-schema', join(SERIALIZERS, 'schemas', FILES[topic])), values);
+    deepStrictEqual(await consume('--value-schema', join(SERIALIZERS, 'schemas', FILES[topic]!)), values);
     deepStrictEqual(jsonOf(await admin('RecordService/ListRecords', { parent })), values);
     deepStrictEqual(jsonOf(await admin('RecordService/SearchRecords', { parent, filter: { value: '"name":"cli"' } })), [
       values[1],
@@ -64,7 +90,7 @@ async function roundTrips({ cli, admin, python, formats }) {
 }
 
 /** Many records, with integer keys that look like the wire format, and values above 2^53. */
-async function manyCounters({ cli, admin, registry, note }) {
+async function manyCounters({ cli, admin, registry, note }: Context) {
   await registry('POST', '/subjects/counters-value/versions', { schema: JSON.stringify(COUNTER) });
   const lines = Array.from({ length: MANY }, (_, index) => `${2 ** 24 + index * 70_000}|${counter(index)}`);
   const encoding = ['-k', '|', '--key-format', 'int64', '--value-format', 'registry'];
@@ -91,7 +117,7 @@ async function manyCounters({ cli, admin, registry, note }) {
   const found = await admin('RecordService/SearchRecords', request);
   note(`the gateway searched ${found.scannedRecordCount} records in ${Math.round(performance.now() - startedMs)} ms`);
   deepStrictEqual(
-    found.records.map(({ decodedKey, decodedValue }) => `${decodedKey.json}|${decodedValue.json}`),
+    found.records.map(({ decodedKey, decodedValue }) => `${decodedKey!.json}|${decodedValue!.json}`),
     lines.slice(-1),
   );
 
@@ -102,7 +128,7 @@ async function manyCounters({ cli, admin, registry, note }) {
   match(offsets.stdout, /"groupId":"readers","topic":"counters","partition":0\} \{"offset":1230,/);
 }
 
-async function unknownIds({ cli, admin }) {
+async function unknownIds({ cli, admin }: Context) {
   const records = Array.from({ length: 3_000 }, (_, index) => {
     const bytes = Buffer.from('\0id..{"n":1}');
     bytes.writeInt32BE(1_000 + index, 1);
@@ -117,18 +143,18 @@ async function unknownIds({ cli, admin }) {
   strictEqual(page.skippedRecordCount, records.length);
   const { stdout, stderr } = await cli(['consume', 'unknown', '-e', '-f', 'json']);
   deepStrictEqual(
-    linesOf(stdout).map((line) => JSON.parse(line).decodedValue.json.n),
+    linesOf(stdout).map((line) => guessedValueIn(line).json.n),
     records.map(() => 1),
   );
   match(stderr, /offset 0 of unknown-0 with schema id 1000: /);
   expect(linesOf(stderr).length <= 10, `too many warnings: ${stderr.slice(0, 3_000)}`);
 }
 
-const firstValue = async (admin, topic: string) =>
-  (await admin('RecordService/ListRecords', { parent: `topics/${topic}`, pageSize: 1 })).records[0].decodedValue;
+const firstValue = async (admin: HttpAdminCall, topic: string) =>
+  (await admin('RecordService/ListRecords', { parent: `topics/${topic}`, pageSize: 1 })).records[0]!.decodedValue!;
 
 /** A caller who may not read a subject gets none of its schema, although the gateway has just used that schema. */
-async function deniedSubject({ cluster, admin, gateway }) {
+async function deniedSubject({ cluster, admin, gateway }: Context) {
   const asAdmin = ['--admin-server', gateway, '--command-config', join(cluster.data, 'security', 'admin.properties')];
   await runProgram(process.execPath, [milena, 'acl', 'deny', 'app', 'ALL', 'subject', 'counters-value', ...asAdmin]);
   await until('the denial', 30_000, async () => Boolean((await firstValue(admin, 'counters')).errorMessage));
@@ -148,15 +174,15 @@ async function deniedSubject({ cluster, admin, gateway }) {
 }
 
 /** The REST API of the cluster's registry plays the external one. Then it hangs. */
-async function externalRegistry({ cluster, cli, admin, formats }) {
+async function externalRegistry({ cluster, cli, admin, formats }: Context) {
   const { username, password, caFile } = clientCredentials() ?? {};
-  const [url] = registryUrls(cluster);
+  const url = registryUrls(cluster)[0]!;
   const settings = caFile
     ? { 'basic.auth.user.info': `${username}:${password}`, 'ssl.truststore.location': caFile }
     : {};
   const file = join(cluster.data, 'external.properties');
   writeProperties(file, {
-    ...(caFile && readProperties(process.env.MILENA_COMMAND_CONFIG)),
+    ...(caFile && readProperties(process.env.MILENA_COMMAND_CONFIG!)),
     ...(caFile && {
       'basic.auth.user.info': `${username}:${password}`,
       'schema.registry.ssl.truststore.location': caFile,
@@ -165,7 +191,7 @@ async function externalRegistry({ cluster, cli, admin, formats }) {
   });
   const consume = (topic: string, ...args: string[]) =>
     cli(['consume', topic, '-n', '1', '--command-config', file, ...args]);
-  const [gatewayId] = cluster.ids('gateway');
+  const gatewayId = cluster.ids('gateway')[0]!;
   await cluster.kill9('gateway', gatewayId);
   for (const { name, value } of formats)
     deepStrictEqual(JSON.parse((await consume(name)).stdout), { ...value, name: 'serializer' });
@@ -185,17 +211,15 @@ async function externalRegistry({ cluster, cli, admin, formats }) {
     'the configs show the password, or no URL',
   );
 
-  const [registryId] = cluster.ids('registry');
+  const registryId = cluster.ids('registry')[0]!;
   cluster.signal('registry', registryId, 'SIGSTOP');
   try {
     const [shown, consumed] = await Promise.all([
       firstValue(admin, 'indirect-protobuf'),
       consume('indirect-protobuf', '-f', 'json'),
     ]);
-    for (const { json, error } of [
-      { json: JSON.parse(shown.json), error: shown.errorMessage },
-      JSON.parse(consumed.stdout).decodedValue,
-    ]) {
+    const ofGateway: GuessedValue = { json: JSON.parse(shown.json), error: shown.errorMessage };
+    for (const { json, error } of [ofGateway, guessedValueIn(consumed.stdout)]) {
       deepStrictEqual([json[1], json[3]], ['serializer', { 1: 'Zoë', 2: { 1: '서울' } }]);
       match(error, /did not respond within/);
     }
@@ -207,12 +231,16 @@ async function externalRegistry({ cluster, cli, admin, formats }) {
 export async function run(note: Note, { startCluster }: CaseContext) {
   const set = ['group.initial.rebalance.delay.ms=0', 'offsets.topic.num.partitions=1'];
   const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 2, registries: 1, set });
-  const args = [join(SERIALIZERS, 'confluent_python.py'), registryUrls(cluster)[0]];
-  const python = startClient({ name: 'confluent-python', command: serializersPython(), args }, cluster.bootstrap);
+  const args = [join(SERIALIZERS, 'confluent_python.py'), registryUrls(cluster)[0]!];
+  const python = startClient<SerializerActions>(
+    { name: 'confluent-python', command: serializersPython(), args },
+    cluster.bootstrap,
+  );
   try {
-    const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
+    const gateway = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
     const env = { MILENA_BOOTSTRAP_SERVER: cluster.bootstrap, MILENA_ADMIN_SERVER: gateway };
-    const cli = (command, options = {}) => runProgram(process.execPath, [milena, ...command], { env, ...options });
+    const cli = (command: readonly string[], options = {}) =>
+      runProgram(process.execPath, [milena, ...command], { env, ...options });
     const admin = adminCalls(consoleUrl(cluster));
     const formats = (await loadFormats(cluster.data)).filter(({ name }) => name in FILES);
     for (const topic of [...Object.keys(FILES), 'counters', 'unknown'])

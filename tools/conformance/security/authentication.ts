@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type Server } from 'node:http';
 import type { Note } from '../harness/case-context.ts';
+import { portOf } from '../harness/port-of.ts';
 import { startIssuer } from '../harness/secured/issuer.ts';
 import {
   aclsByBothTools,
@@ -11,10 +12,11 @@ import {
   waysIn,
   wrongCertificates,
   wrongSecrets,
+  type SecurityFixture,
 } from '../harness/secured/kafka-port.ts';
 import { betweenServices, gateway, zookeeper } from '../harness/secured/other-ports.ts';
 import { nothingLeaked, secretKeys, secretsByRequests } from '../harness/secured/secrets.ts';
-import { startSecuredNode } from '../harness/secured/secured-node.ts';
+import { startSecuredNode, type SecuredNode } from '../harness/secured/secured-node.ts';
 import { makeSecurityDirectory } from '../harness/secured/security-directory.ts';
 
 export const title = 'every authentication mechanism works on every port, failures give a reason, and no secret leaks';
@@ -44,8 +46,8 @@ const steps = [
   nothingLeaked,
 ];
 
-async function start(fixture, collector) {
-  const { directory, issuer, password } = fixture;
+async function start(fixture: Omit<SecurityFixture, 'node' | 'ways'>, collector: Server) {
+  const { directory, issuer } = fixture;
   const set = {
     ...issuer.keys,
     ...(await secretKeys(fixture)),
@@ -53,24 +55,26 @@ async function start(fixture, collector) {
     'listener.name.clients.scram-sha-256.connections.max.reauth.ms': loginMs,
   };
   const env = {
-    OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${collector.address().port}`,
+    OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${portOf(collector)}`,
     MILENA_LOG_LEVEL: 'debug',
   };
-  const { admin } = (fixture.node = await startSecuredNode(directory, { set, env }));
+  return startSecuredNode(directory, { set, env });
+}
+
+async function createResources({ admin }: SecuredNode, password: string) {
   await admin('topic create orders');
   await admin('topic create salaries --config retention.ms=86400000');
   await admin('user set alice --mechanism SCRAM-SHA-256,SCRAM-SHA-512 --password-stdin', { input: password });
   await admin('acl allow alice READ,WRITE topic orders');
   await admin('acl allow alice READ group *');
-  fixture.ways = await waysIn(fixture);
 }
 
 export async function run(note: Note) {
   const directory = await makeSecurityDirectory();
   const issuer = await startIssuer();
-  const canaries = [];
+  const canaries: string[] = [];
   const seen = { traces: '' };
-  const canary = (secret = randomUUID()) => (canaries.push(secret), secret);
+  const canary = (secret: string = randomUUID()) => (canaries.push(secret), secret);
   const audit = () => readFileSync(directory.file('node-1.audit'), 'utf8');
   const fixture = {
     directory,
@@ -81,18 +85,19 @@ export async function run(note: Note) {
     audit,
     loginMs,
     password: canary(),
-    node: undefined as Awaited<ReturnType<typeof startSecuredNode>> | undefined,
-    ways: undefined,
   };
+  let node: SecuredNode | undefined;
   const collector = createServer((request, response) =>
-    request.on('data', (chunk) => (seen.traces += chunk)).on('end', () => response.end()),
+    request.on('data', (chunk: Buffer) => (seen.traces += chunk)).on('end', () => response.end()),
   );
   try {
     await once(collector.listen(0, '127.0.0.1'), 'listening');
-    await start(fixture, collector);
-    for (const step of steps) note(`${step.name}: ${(await step(fixture)) ?? 'as expected'}`);
+    node = await start(fixture, collector);
+    await createResources(node, fixture.password);
+    const started = { ...fixture, node, ways: await waysIn({ ...fixture, node }) };
+    for (const step of steps) note(`${step.name}: ${(await step(started)) ?? 'as expected'}`);
   } finally {
-    await fixture.node?.stop();
+    await node?.stop();
     collector.close();
     issuer.stop();
     directory.remove();

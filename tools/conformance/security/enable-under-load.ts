@@ -3,13 +3,28 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:tls';
 import type { Note } from '../harness/case-context.ts';
-import { readAll } from '../harness/clients/kcat.ts';
-import { verifyLoad, startLoad } from '../harness/clients/load.ts';
-import { milena } from '../harness/cluster.ts';
+import { readAll, type metadataOf } from '../harness/clients/kcat.ts';
+import { verifyLoad, startLoad, type Load, type LoadOptions } from '../harness/clients/load.ts';
+import { milena, type Cluster } from '../harness/cluster.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
-import { expect, run as runCommand, until } from '../harness/process.ts';
-import { amended, readProperties, reservePort, withListener, writeProperties } from '../harness/properties.ts';
-import { makeSecurityDirectory } from '../harness/secured/security-directory.ts';
+import { expect, run as runCommand, until, type RunOptions } from '../harness/process.ts';
+import {
+  amended,
+  readProperties,
+  reservePort,
+  withListener,
+  writeProperties,
+  type Overrides,
+  type AnyProperties,
+} from '../harness/properties.ts';
+import { makeSecurityDirectory, type SecurityDirectory } from '../harness/secured/security-directory.ts';
+
+interface Fixture {
+  cluster: Cluster;
+  directory: SecurityDirectory;
+  /** The secured listener of each broker. */
+  addresses: string[];
+}
 
 export const title =
   'TLS, SASL and ACLs are enabled and certificates rotated under load as in docs/security/, and no record fails';
@@ -25,14 +40,14 @@ export const covers = [
 
 const topic = 'steady';
 const partitions = 6;
-const command = async (words: string, options) =>
+const command = async (words: string, options?: RunOptions) =>
   (await runCommand(process.execPath, [milena, ...words.split(' ')], options)).stdout.trim();
-const withoutPlaintext = (listeners) => listeners.replace(/PLAINTEXT:[^,]*,/, '');
+const withoutPlaintext = (listeners: string) => listeners.replace(/PLAINTEXT:[^,]*,/, '');
 
 /** Rolling restart with new settings. Each node is back in every ISR before the next one stops. */
-async function roll({ cluster, directory, addresses }, set) {
+async function roll({ cluster, directory, addresses }: Fixture, set: Overrides<AnyProperties>) {
   for (const id of cluster.ids('broker')) {
-    const config = cluster.process('broker', id).argv.at(-1);
+    const config = cluster.process('broker', id).argv.at(-1)!;
     writeProperties(config, amended(readProperties(config), set));
     cluster.signal('broker', id, 'SIGTERM');
     await cluster.exited('broker', id, 60_000);
@@ -43,17 +58,18 @@ async function roll({ cluster, directory, addresses }, set) {
         '-F',
         directory.file('admin.kcat.conf'),
         '-b',
-        addresses[id - 1],
+        addresses[id - 1]!,
         '-LJ',
         '-t',
         topic,
       ]);
-      return JSON.parse(stdout).topics[0].partitions.every(({ isrs }) => isrs.length === addresses.length);
+      const { topics }: Awaited<ReturnType<typeof metadataOf>> = JSON.parse(stdout);
+      return topics[0]!.partitions.every(({ isrs }) => isrs.length === addresses.length);
     });
   }
 }
 
-async function rotate({ directory, addresses }, load) {
+async function rotate({ directory, addresses }: Fixture, load: Load) {
   const acknowledges = (count: number, from = load.rows().length) =>
     until('records', 30_000, () => load.rows().length > from + count);
   await acknowledges(400);
@@ -63,7 +79,7 @@ async function rotate({ directory, addresses }, load) {
     await until(`the new certificate at ${address}`, 10_000, async () => {
       const socket = connect({
         host: '127.0.0.1',
-        port: address.split(':')[1],
+        port: Number(address.split(':')[1]),
         ca: readFileSync(directory.file('ca.crt')),
       });
       await once(socket, 'secureConnect');
@@ -77,14 +93,17 @@ async function rotate({ directory, addresses }, load) {
   expect(load.output().length === output, `the client has noticed: ${load.output().slice(output)}`);
 }
 
-async function secure(fixture, begin) {
+async function secure(
+  fixture: Fixture,
+  begin: (options: Pick<LoadOptions, 'bootstrap' | 'producer' | 'set'>) => Promise<Load>,
+) {
   const { cluster, directory, addresses } = fixture;
   await command(`topic create ${topic} --partitions ${partitions} --replication-factor 3 -b ${cluster.bootstrap}`);
   const before = await begin({ bootstrap: cluster.bootstrap, producer: 'before' });
   await command(`user set admin --password-stdin -b ${cluster.bootstrap}`, { input: directory.admin['sasl.password'] });
   const password = await command(`user set shop -b ${cluster.bootstrap}`);
   await roll(fixture, (keys) => ({
-    ...withListener(keys, { name: 'CLIENTS', protocol: 'SASL_SSL', address: addresses[keys['node.id'] - 1] }),
+    ...withListener(keys, { name: 'CLIENTS', protocol: 'SASL_SSL', address: addresses[Number(keys['node.id']) - 1]! }),
     ...directory.stores,
     'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CLIENTS:SASL_SSL,INTERNAL:SSL,CONTROLLER:SSL',
     'inter.service.plaintext': 'spoken',
@@ -99,8 +118,8 @@ async function secure(fixture, begin) {
   await rotate(fixture, after);
   await roll(fixture, { 'inter.service.plaintext': 'accepted' });
   await roll(fixture, (keys) => ({
-    listeners: withoutPlaintext(keys.listeners),
-    'advertised.listeners': withoutPlaintext(keys['advertised.listeners']),
+    listeners: withoutPlaintext(keys.listeners!),
+    'advertised.listeners': withoutPlaintext(keys['advertised.listeners']!),
     'inter.service.plaintext': 'refused',
     'super.users': 'User:admin',
   }));
@@ -110,13 +129,13 @@ async function secure(fixture, begin) {
 export async function run(note: Note) {
   const directory = await makeSecurityDirectory();
   const cluster = await startCombinedNodes();
-  const addresses = [];
-  const loads = [];
+  const addresses: string[] = [];
+  const loads: Load[] = [];
   try {
     while (addresses.length < 3) addresses.push(`127.0.0.1:${await reservePort()}`);
     const rows = await secure({ cluster, directory, addresses }, async (options) => {
       loads.push(await startLoad({ topic, partitions, rate: 200, directory: cluster.data, ...options }));
-      return loads.at(-1);
+      return loads.at(-1)!;
     });
     const failed = rows.filter(({ error }) => error !== undefined);
     expect(failed.length === 0, `${failed.length} records failed, as ${JSON.stringify(failed[0])}`);

@@ -1,14 +1,13 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { loadSource } from '../../generate/load-source.ts';
 import type { Note } from '../harness/case-context.ts';
-import { startCluster } from '../harness/cluster.ts';
-import { createStallMeter, slowdown, stallLimitMs, stallTable } from '../harness/event-loop-stalls.ts';
+import { startCluster, type Cluster } from '../harness/cluster.ts';
+import { createStallMeter, slowdown, stallLimitMs, stallTable, type StallMeter } from '../harness/event-loop-stalls.ts';
+import type { ExpensiveRequest } from '../harness/expensive-requests/expensive-request.ts';
 import { adminMethods, grpcRequests } from '../harness/expensive-requests/grpc-requests.ts';
 import { zookeeperRequests } from '../harness/expensive-requests/zookeeper-requests.ts';
 import { expect } from '../harness/process.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title =
   'no ZooKeeper or admin request holds an event loop for longer than docs/reference/request-costs.md allows';
@@ -40,15 +39,21 @@ const settings = [
  * Measures the requests in order and prints their table. Returns a line for each request that exceeds its limit: 100 ms, or
  * the `allowedMs` of a request that docs/reference/request-costs.md lists as an exception.
  */
-async function measureAll({ meter, cluster, note }, apis, requests) {
+async function measureAll(
+  { meter, cluster, note }: { meter: StallMeter; cluster: Cluster; note: Note },
+  apis: readonly string[],
+  requests: readonly ExpensiveRequest[],
+) {
   const missing = apis.filter((api) => !requests.some((each) => each.api === api));
   expect(missing.length === 0, `add the most expensive request of: ${missing.join(', ')}`);
   const factor = slowdown();
   const rows = [];
   for (const request of requests) {
-    const measured = await meter.measure(cluster, { ...request, limitMs: stallLimitMs * factor }).catch((error) => {
-      throw new Error(`${request.api} (${request.request}): ${error.message}\n${cluster.recentLog()}`);
-    });
+    const measured = await meter
+      .measure(cluster, { ...request, limitMs: stallLimitMs * factor })
+      .catch((error: Error) => {
+        throw new Error(`${request.api} (${request.request}): ${error.message}\n${cluster.recentLog()}`);
+      });
     rows.push({ ...request, ...measured, limitMs: Math.round((request.allowedMs ?? stallLimitMs) * factor) });
   }
   note(`limits are multiplied by ${factor.toFixed(1)} for the speed of this machine`);
@@ -59,11 +64,15 @@ async function measureAll({ meter, cluster, note }, apis, requests) {
 }
 
 export async function run(note: Note) {
-  const { OPERATION_IDS } = await loadSource('libs/core/zookeeper/src/protocol/operation.ts');
-  const { SUPPORTED_WORDS } = await loadSource('libs/core/zookeeper/src/protocol/four-letter-word.ts');
+  const { OPERATION_IDS }: { OPERATION_IDS: object } = await loadSource(
+    'libs/core/zookeeper/src/protocol/operation.ts',
+  );
+  const { SUPPORTED_WORDS }: { SUPPORTED_WORDS: Iterable<string> } = await loadSource(
+    'libs/core/zookeeper/src/protocol/four-letter-word.ts',
+  );
   const methods = await adminMethods();
   const meter = createStallMeter();
-  const store = mkdtempSync(join(tmpdir(), 'milena-conformance-'));
+  const store = temporaryDirectory('milena-conformance');
   let cluster, source, zookeeper;
   try {
     // With two shims, `milena dev` runs every service in a process of its own.
@@ -82,7 +91,7 @@ export async function run(note: Note) {
     });
     source = await startCluster({ controllers: 1, brokers: 1 });
     const context = { meter, cluster, note };
-    zookeeper = await zookeeperRequests(cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER'));
+    zookeeper = await zookeeperRequests(cluster.listener('zookeeper', cluster.ids('zookeeper')[0]!, 'ZOOKEEPER'));
     const tooLong = [
       ...(await measureAll(context, [...Object.keys(OPERATION_IDS), ...SUPPORTED_WORDS], zookeeper.requests)),
       ...(await measureAll(context, [...methods.keys()], grpcRequests(cluster, methods, source))),
@@ -93,6 +102,5 @@ export async function run(note: Note) {
     await cluster?.stop();
     await source?.stop();
     meter.close();
-    rmSync(store, { recursive: true, force: true });
   }
 }

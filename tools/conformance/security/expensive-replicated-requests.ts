@@ -4,7 +4,7 @@ import { startCluster } from '../harness/cluster.ts';
 import { createStallMeter, slowdown, stallTable } from '../harness/event-loop-stalls.ts';
 import { replicatedRequests } from '../harness/expensive-requests/replicated-requests.ts';
 import { expect } from '../harness/process.ts';
-import { kafkaConnection } from '../harness/request-costs/kafka-connection.ts';
+import { kafkaConnection, type KafkaProtocol } from '../harness/request-costs/kafka-connection.ts';
 
 export const title =
   'no Kafka request stalls a controller, a leader or a follower for longer than docs/reference/request-costs.md allows';
@@ -26,14 +26,14 @@ const set = [
 ];
 
 export async function run(note: Note) {
-  const protocol = await loadSource('libs/format/kafka-protocol/src/index.ts');
+  const protocol: KafkaProtocol = await loadSource('libs/format/kafka-protocol/src/index.ts');
   const meter = createStallMeter();
   const cluster = await startCluster({ controllers: 1, brokers: 2, set, env: meter.env });
   try {
     const [leader, follower] = cluster.ids('broker');
-    const connection = await kafkaConnection(cluster.listener('broker', leader, 'PLAINTEXT'));
+    const connection = await kafkaConnection(cluster.listener('broker', leader!, 'PLAINTEXT'));
     const rows = [];
-    for (const request of replicatedRequests({ protocol, connection, leader, follower })) {
+    for (const request of replicatedRequests({ protocol, connection, leader: leader!, follower: follower! })) {
       // Most requests change the cluster for the next ones, so they cannot be repeated.
       const measured = await meter.measure(cluster, { ...request, tries: 1 });
       rows.push({ ...request, ...measured, limitMs: STALL_MS_MAX * slowdown() });

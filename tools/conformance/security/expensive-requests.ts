@@ -1,13 +1,27 @@
+import type { Fields, Api } from '@milena/kafka-protocol';
 import { loadSource } from '../../generate/load-source.ts';
 import type { Note } from '../harness/case-context.ts';
-import { startCluster } from '../harness/cluster.ts';
-import { createStallMeter, stallLimitMs } from '../harness/event-loop-stalls.ts';
+import { startCluster, type Cluster } from '../harness/cluster.ts';
+import { createStallMeter, stallLimitMs, type StallMeter } from '../harness/event-loop-stalls.ts';
 import { expect, until } from '../harness/process.ts';
 import { ACCEPTED_STALLS_MS } from '../harness/request-costs/accepted-stalls.ts';
-import { encodeRequest, kafkaConnection } from '../harness/request-costs/kafka-connection.ts';
-import { DENIED_PREFIX, largestRequests, requestBuilder } from '../harness/request-costs/largest-requests.ts';
+import { encodeRequest, kafkaConnection, type KafkaProtocol } from '../harness/request-costs/kafka-connection.ts';
+import {
+  DENIED_PREFIX,
+  largestRequests,
+  requestBuilder,
+  type ExistingTopic,
+  type FieldValues,
+} from '../harness/request-costs/largest-requests.ts';
 import { specialRequests } from '../harness/request-costs/special-requests.ts';
 import { CHANGES_MAX } from '../harness/request-costs/valid-values.ts';
+
+interface Fixture {
+  protocol: KafkaProtocol;
+  cluster: Cluster;
+  meter: StallMeter;
+  existing: ExistingTopic;
+}
 
 export const title =
   'no Kafka request holds an event loop for more than 100 ms of CPU, apart from the documented exceptions';
@@ -23,20 +37,20 @@ const TRIES = 6;
 const NAME = 'costs';
 
 /** Creates what the requests refer to: a topic, the coordinators' topics, transactional ids and ACLs. */
-async function prepare(protocol, address: string) {
+async function prepare(protocol: KafkaProtocol, address: string) {
   const connection = await kafkaConnection(address);
-  const call = (api, values) => {
+  const call = <Response extends Fields>(api: Api<Fields, Response>, values: FieldValues) => {
     const existing = { name: NAME, topicId: 'A'.repeat(22) };
     return connection.call(api, requestBuilder({ api, version: api.versions.max, values, existing })(undefined));
   };
   try {
     const created = await call(protocol.createTopics, { name: NAME, numPartitions: 50, validateOnly: false });
-    const [{ topicId, errorCode }] = created.topics;
+    const { topicId, errorCode } = created.topics[0]!;
     expect(errorCode === 0, `failed to create topic ${NAME}: error ${errorCode}`);
     for (const keyType of [0, 1, 2]) {
       await until(`a coordinator of type ${keyType}`, 30_000, async () => {
         const found = await call(protocol.findCoordinator, { keyType, coordinatorKeys: [`${NAME}:${topicId}:0`] });
-        return found.coordinators[0].errorCode === 0;
+        return found.coordinators[0]!.errorCode === 0;
       });
     }
     // Ids that differ make the regex engine build new states for each.
@@ -69,7 +83,7 @@ async function prepare(protocol, address: string) {
   }
 }
 
-function requestsOf(api, { protocol, existing }) {
+function requestsOf(api: Api, { protocol, existing }: Fixture) {
   // Later versions of AddPartitionsToTxn are for brokers, which use gRPC here.
   const version = api.name === 'AddPartitionsToTxn' ? 3 : api.versions.max;
   const options = { api, version, existing };
@@ -94,7 +108,12 @@ function slowdown() {
   return Math.max(1, (user + system) / 1000 / REFERENCE_MS);
 }
 
-async function measure(api, { title, frame }, fixture, address: string) {
+async function measure(
+  api: Api,
+  { title, frame }: { title: string; frame: () => Buffer },
+  fixture: Fixture,
+  address: string,
+) {
   const boundMs = ACCEPTED_STALLS_MS[api.name] ?? stallLimitMs;
   let stallMs = Infinity;
   for (let attempt = 0; attempt < TRIES; attempt += 1) {
@@ -112,12 +131,12 @@ async function measure(api, { title, frame }, fixture, address: string) {
 }
 
 /** The most expensive request of each API that a listener advertises, out of the first `requestsMax` of that API. */
-async function measureListener(fixture, address: string, requestsMax: number) {
+async function measureListener(fixture: Fixture, address: string, requestsMax: number) {
   const { apiVersions, getTelemetrySubscriptions, pushTelemetry, KAFKA_APIS } = fixture.protocol;
   const connection = await kafkaConnection(address);
   const { apiKeys } = await connection.call(apiVersions, { clientSoftwareName: NAME, clientSoftwareVersion: '1' });
   connection.close();
-  const apis = apiKeys.map(({ apiKey }) => KAFKA_APIS.find(({ key }) => key === apiKey));
+  const apis = apiKeys.map(({ apiKey }) => KAFKA_APIS.find(({ key }) => key === apiKey)!);
   // A broker also serves the APIs for client metrics while it does not advertise them.
   if (address === fixture.cluster.bootstrap)
     apis.push(...[getTelemetrySubscriptions, pushTelemetry].filter((api) => !apis.includes(api)));
@@ -129,13 +148,13 @@ async function measureListener(fixture, address: string, requestsMax: number) {
     for (const request of requestsOf(api, fixture).slice(0, requestsMax))
       measured.push(await measure(api, request, fixture, address));
     const [worst] = measured.sort((left, right) => right.stallMs - left.stallMs);
-    rows.push({ ...worst, api: api.name, isWithinBound: measured.every(({ isWithinBound }) => isWithinBound) });
+    rows.push({ ...worst!, api: api.name, isWithinBound: measured.every(({ isWithinBound }) => isWithinBound) });
   }
   return rows;
 }
 
 export async function run(note: Note) {
-  const protocol = await loadSource('libs/format/kafka-protocol/src/index.ts');
+  const protocol: KafkaProtocol = await loadSource('libs/format/kafka-protocol/src/index.ts');
   const meter = createStallMeter();
   const cluster = await startCluster({
     controllers: 1,
@@ -150,13 +169,14 @@ export async function run(note: Note) {
   });
   try {
     const fixture = { protocol, cluster, meter, existing: await prepare(protocol, cluster.bootstrap) };
-    const controller = cluster.listener('controller', cluster.ids('controller')[0], 'CONTROLLER');
+    const controller = cluster.listener('controller', cluster.ids('controller')[0]!, 'CONTROLLER');
     // The controller listener has the broker's handlers, so one request for each API is enough.
     const rows = [
       ...(await measureListener(fixture, cluster.bootstrap, Infinity)),
       ...(await measureListener(fixture, controller, 1)).map((row) => ({ ...row, api: `${row.api} (controller)` })),
     ];
-    const line = ({ api, title, stallMs }) => `| ${api} | ${title} | ${stallMs} |`;
+    const line = ({ api, title, stallMs }: { api: string; title: string; stallMs: number }) =>
+      `| ${api} | ${title} | ${stallMs} |`;
     for (const row of rows) note(line(row));
     const above = rows.filter(({ isWithinBound }) => !isWithinBound);
     expect(above.length === 0, `requests held an event loop for too long (ms of CPU):\n${above.map(line).join('\n')}`);

@@ -8,6 +8,15 @@ import { waysIn } from '../harness/secured/kafka-port.ts';
 import { startSecuredNode } from '../harness/secured/secured-node.ts';
 import { makeSecurityDirectory } from '../harness/secured/security-directory.ts';
 
+/** What large_requests.py prints for each login. */
+interface Report {
+  sent: number;
+  acknowledged: number;
+  consumed: number;
+  errors: string[];
+  connects: { producer: number; consumer: number };
+}
+
 export const title = 'a connection of every SASL mechanism, and of mutual TLS, carries 1 MB requests for a minute';
 export const needs = ['python'];
 export const tier = 'core';
@@ -23,12 +32,12 @@ const SECONDS = 60;
 const script = join(import.meta.dirname, '..', 'harness', 'secured', 'large_requests.py');
 
 /** Creates user alice, and a topic for each way in which she can authenticate. Returns the client settings by name. */
-async function prepareLogins({ node, directory, issuer }) {
+async function prepareLogins({ node, directory, issuer }: Omit<Parameters<typeof waysIn>[0], 'password'>) {
   const password = randomUUID();
   await node.admin('user set alice --mechanism SCRAM-SHA-256,SCRAM-SHA-512 --password-stdin', { input: password });
   await node.admin('acl allow alice READ,WRITE topic *');
   await node.admin('acl allow alice READ group *');
-  const logins = {};
+  const logins: Record<string, object> = {};
   for (const [name, login] of Object.entries(await waysIn({ node, directory, issuer, password }))) {
     await node.admin(`topic create ${name} --partitions 1`);
     logins[name] = { ...login, topic: name };
@@ -45,7 +54,7 @@ export async function run(note: Note) {
     node = await startSecuredNode(directory, { set });
     const options = JSON.stringify({ seconds: SECONDS, logins: await prepareLogins({ node, directory, issuer }) });
     const { stdout } = await runProgram(python(), [script, options], { timeoutMs: 180_000 });
-    const reports = Object.entries(JSON.parse(stdout));
+    const reports = Object.entries<Report>(JSON.parse(stdout));
     for (const [name, report] of reports) note(`${name}: ${JSON.stringify(report)}`);
     for (const [name, { sent, acknowledged, consumed, errors, connects }] of reports) {
       expect(errors.length === 0, `${name}: ${errors.join('; ')}`);

@@ -1,6 +1,6 @@
-import { randomInt } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../harness/case-context.ts';
+import { random } from '../harness/case-random.ts';
 import type { AdminCall } from '../harness/clients/admin-messages.ts';
 import { milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
@@ -11,6 +11,8 @@ import { readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { footprint } from '../harness/footprint.ts';
 import { expect, until, withDetails } from '../harness/process.ts';
+
+type Footprints = ReturnType<typeof footprints>;
 
 export const title =
   '10,000 connections send malformed input: no process crashes, clients are served, memory and descriptors are freed';
@@ -45,11 +47,11 @@ const BROKERS_WITHOUT_OPTIMIZERS = `--import=data:text/javascript,${encodeURICom
 
 /** Every port of the cluster, with its protocol. */
 function targets(cluster: Cluster) {
-  const kinds = { PLAINTEXT: 'kafka', ZOOKEEPER: 'zookeeper', HTTP: 'http', monitor: 'http' };
+  const kinds: Record<string, string> = { PLAINTEXT: 'kafka', ZOOKEEPER: 'zookeeper', HTTP: 'http', monitor: 'http' };
   return cluster.ready.processes.flatMap(({ listeners }) =>
     Object.entries(listeners).map(([name, address]) => {
       const [host, port] = address.split(':');
-      return { kind: kinds[name] ?? 'grpc', host, port: Number(port) };
+      return { kind: kinds[name] ?? 'grpc', host: host!, port: Number(port) };
     }),
   );
 }
@@ -61,10 +63,10 @@ const footprints = (cluster: Cluster) =>
  * Describes resource usage above the baseline. Under load the controllers may elect a new leader, and processes then
  * connect to new peers, so one extra descriptor per peer is not a leak.
  */
-function above(baseline, now) {
+function above(baseline: Footprints, now: Footprints) {
   const peers = baseline.length - 1;
   return now.flatMap(({ name, rssMib, descriptors }, index) => {
-    const before = baseline[index];
+    const before = baseline[index]!;
     const hasGrown = rssMib - before.rssMib > (name.startsWith('broker') ? brokerRssGrowthMib : rssGrowthMib);
     return [
       ...(hasGrown ? [`${name}: RSS from ${Math.round(before.rssMib)} to ${Math.round(rssMib)} MiB`] : []),
@@ -82,7 +84,7 @@ function keepCalling(call: AdminCall) {
   const calling = (async () => {
     while (!isStopped) {
       const started = performance.now();
-      await call('TopicService/GetTopic', { name: `topics/${topic}` }).catch((error) => {
+      await call('TopicService/GetTopic', { name: `topics/${topic}` }).catch((error: Error) => {
         throw new Error(`at ${new Date().toISOString()}: ${error.message}`);
       });
       worstMs = Math.max(worstMs, performance.now() - started);
@@ -111,7 +113,7 @@ export async function run(note: Note) {
     set: ['auto.create.topics.enable=false', 'zookeeper.4lw.commands.whitelist=*'],
     env: { NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} ${BROKERS_WITHOUT_OPTIMIZERS}` },
   });
-  const open = [];
+  const open: { kill: () => void }[] = [];
   try {
     const at = ['--bootstrap-server', cluster.bootstrap];
     await milenaJson('topic', 'create', topic, '--partitions', '6', '--replication-factor', '3', ...at);
@@ -132,7 +134,7 @@ export async function run(note: Note) {
       // a shim's first sync opens a connection to the leader, which stays
       await kazoo.result('sync', '/');
     }
-    const http = cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP');
+    const http = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'HTTP');
     const call = adminCallers['JSON over HTTP']({ http });
     // a gateway's first request to each broker also opens a lasting connection, and a random request may cause one
     await call('GroupService/ListGroups', {});
@@ -140,7 +142,7 @@ export async function run(note: Note) {
     await until('the load to run', 15_000, () => load.rows().length > 1_000);
     const baseline = footprints(cluster);
 
-    const seed = randomInt(2 ** 31);
+    const seed = random.below(2 ** 31);
     const outcome = await attack({ targets: targets(cluster), connections, seconds: 120, seed });
     note(`attack: ${JSON.stringify(outcome)}`);
     expect(outcome.connections === connections, `only ${outcome.connections} connections in time (seed ${seed})`);
@@ -167,10 +169,10 @@ export async function run(note: Note) {
     await until('memory and descriptors to come back', calmWithinMs, () => {
       worst = footprints(cluster);
       return above(baseline, worst).length === 0 ? true : undefined;
-    }).catch((error) => {
+    }).catch((error: Error) => {
       throw withDetails(error, `(seed ${seed})\n${above(baseline, worst).join('\n')}`);
     });
-    const growth = worst.map(({ rssMib }, index) => rssMib - baseline[index].rssMib);
+    const growth = worst.map(({ rssMib }, index) => rssMib - baseline[index]!.rssMib);
     note(
       `back after ${Math.round(performance.now() - over)} ms; RSS grew by at most ${Math.round(Math.max(...growth))} MiB`,
     );

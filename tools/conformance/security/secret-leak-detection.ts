@@ -1,6 +1,7 @@
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { foundLeaks, watchedEnvironment } from '../harness/canaries/canaries.ts';
-import { canaryKeys } from '../harness/canaries/canary-keys.cts';
+import type { CanaryKeys } from '../harness/canaries/canary-keys.cts';
 import type { Note } from '../harness/case-context.ts';
 import { milenaJson, startCluster } from '../harness/cluster.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
@@ -12,6 +13,7 @@ export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['tools/conformance/harness/canaries/'];
 
+const { canaryKeys }: CanaryKeys = createRequire(import.meta.url)('../harness/canaries/canary-keys.cts');
 const leaks = ['output', 'log', 'file', 'socket', 'header', 'message', 'trailer'];
 
 async function plantedLeaksAreFound() {

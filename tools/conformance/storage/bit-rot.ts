@@ -1,17 +1,17 @@
 import { deepStrictEqual } from 'node:assert';
-import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { commitNumber } from '../../ci/commit.ts';
-import { batchesIn, flip, HEADER_BYTES, logBytes } from '../harness/bit-rot/segment-bytes.ts';
+import type { PartitionVerification } from '@milena/proto/admin/verification';
+import { batchesIn, flip, HEADER_BYTES, logBytes, type StoredBatch } from '../harness/bit-rot/segment-bytes.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
+import { random } from '../harness/case-random.ts';
+import type { Json } from '../harness/clients/admin-messages.ts';
+import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
 import { metadataOf } from '../harness/clients/kcat.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
 import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { python } from '../harness/prerequisites.ts';
 import { expect, run as runTool, until, withDetails } from '../harness/process.ts';
-import type { SeededRandom } from '../harness/seeded-random.ts';
-
 export const title =
   '100 flipped bytes in closed segments are repaired, no consumer or new replica gets one, and the last copy is retained';
 export const needs = ['kcat', 'python'];
@@ -29,20 +29,14 @@ const FLIPS = 100;
 const BROKERS = [1, 2, 3];
 const TOPICS = ['plain', 'compressed', 'transactional', 'compacted'];
 
-/** Returns a function that gives the integers below a bound, in an order that the seed determines. */
-function seededRandom(seed: string) {
-  let calls = 0;
-  return (bound) => createHash('sha256').update(`${seed} ${calls++}`).digest().readUInt32BE() % bound;
-}
-
-const directoryOf = (cluster: Cluster, id, topic: string) => join(cluster.data, `broker-${id}`, `${topic}-0`);
+const directoryOf = (cluster: Cluster, id: number, topic: string) => join(cluster.data, `broker-${id}`, `${topic}-0`);
 const closedBatches = (cluster: Cluster, id: number, topic: string) =>
   batchesIn(directoryOf(cluster, id, topic)).filter((each) => each.isClosed);
 const partitionOf = async (cluster: Cluster, topic: string) =>
-  (await metadataOf(cluster.bootstrap, topic)).topics[0].partitions[0];
+  (await metadataOf(cluster.bootstrap, topic)).topics[0]!.partitions[0]!;
 const gatewayOf = (cluster: Cluster) => [
   '--admin-server',
-  cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC'),
+  cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC'),
 ];
 const setScrubber = (cluster: Cluster, isOn: boolean) =>
   milenaJson('config', 'set', 'broker', 'default', `log.scrubber.enable=${isOn}`, '-b', cluster.bootstrap);
@@ -70,7 +64,8 @@ async function sumOfMetric(cluster: Cluster, name: string) {
 async function corruptionFindings(cluster: Cluster) {
   const args = [milena, 'cluster', 'health', ...gatewayOf(cluster), '-o', 'json'];
   const { stdout } = await runTool(process.execPath, args, { anyExit: true });
-  return JSON.parse(stdout).findings.filter(({ code }) => code.startsWith('REPLICA_'));
+  const { findings }: CliOutputs['cluster health'] = JSON.parse(stdout);
+  return findings.filter(({ code }) => code.startsWith('REPLICA_'));
 }
 
 async function fill(cluster: Cluster) {
@@ -93,11 +88,11 @@ async function fill(cluster: Cluster) {
 }
 
 /** Returns undefined if a broker replaced a file while `read` ran. */
-function unlessReplaced(read) {
+function unlessReplaced<Value>(read: () => Value) {
   try {
     return read();
   } catch (error) {
-    if (error.code === 'ENOENT') return undefined;
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
     throw error;
   }
 }
@@ -106,25 +101,25 @@ function unlessReplaced(read) {
  * Whether a flip moves a batch within an offset gap that compaction left. No CRC covers the base offset, so a broker
  * cannot detect that (docs/operate/data-corruption.md).
  */
-function movesWithinGap(batches, index: number, at, mask) {
+function movesWithinGap(batches: readonly StoredBatch[], index: number, at: number, mask: number) {
   if (at >= 8) return false;
-  const { baseOffset, nextOffset } = batches[index];
+  const { baseOffset, nextOffset } = batches[index]!;
   const moved = Number(BigInt(baseOffset) ^ (BigInt(mask) << BigInt(8 * (7 - at))));
   const gapEnd = batches[index + 1]?.baseOffset ?? nextOffset;
   return moved >= (batches[index - 1]?.nextOffset ?? 0) && moved + nextOffset - baseOffset <= gapEnd;
 }
 
 /** Flips bytes, half of them in batch headers, and leaves one intact copy of each batch. Returns what it flipped. */
-function flipAtRandom(cluster: Cluster, random: SeededRandom) {
+function flipAtRandom(cluster: Cluster) {
   const logs = new Map(
-    TOPICS.flatMap((topic) => BROKERS.map((id) => [`${topic} ${id}`, closedBatches(cluster, id, topic)])),
+    TOPICS.flatMap((topic) => BROKERS.map((id) => [`${topic} ${id}`, closedBatches(cluster, id, topic)] as const)),
   );
-  const flips = [];
-  const tryFlip = (topic, id, index?: number) => {
+  const flips: { topic: string; id: number; baseOffset: number; at: number; mask: number }[] = [];
+  const tryFlip = (topic: string, id: number, index?: number) => {
     const batches = logs.get(`${topic} ${id}`) ?? [];
-    const batch = batches[index ?? random(batches.length)];
-    const at = random(flips.length % 2 === 0 ? HEADER_BYTES : batch.bytes.length);
-    const mask = 1 + random(255);
+    const batch = batches[index ?? random.below(batches.length)]!;
+    const at = random.below(flips.length % 2 === 0 ? HEADER_BYTES : batch.bytes.length);
+    const mask = 1 + random.below(255);
     const earlier = flips.filter((each) => each.topic === topic && each.baseOffset === batch.baseOffset);
     if (earlier.length === 2 || earlier.some((each) => each.id === id)) return;
     if (movesWithinGap(batches, batches.indexOf(batch), at, mask)) return;
@@ -135,7 +130,7 @@ function flipAtRandom(cluster: Cluster, random: SeededRandom) {
   for (const id of BROKERS) tryFlip('plain', id, 3 * id);
   for (const id of [1, 2]) tryFlip('plain', id, 13);
   for (const id of [2, 3]) tryFlip('plain', id, 17);
-  while (flips.length < FLIPS) tryFlip(TOPICS[random(TOPICS.length)], BROKERS[random(BROKERS.length)]);
+  while (flips.length < FLIPS) tryFlip(random.pick(TOPICS), random.pick(BROKERS));
   return flips;
 }
 
@@ -143,16 +138,16 @@ function flipAtRandom(cluster: Cluster, random: SeededRandom) {
 function snapshot(cluster: Cluster) {
   const paths = TOPICS.flatMap((topic) => BROKERS.map((id) => directoryOf(cluster, id, topic)));
   const before = paths.map((path) => logBytes(path));
-  return () => paths.filter((path, index) => !unlessReplaced(() => logBytes(path).equals(before[index])));
+  return () => paths.filter((path, index) => !unlessReplaced(() => logBytes(path).equals(before[index]!)));
 }
 
-function repaired(differing) {
+function repaired(differing: () => string[]) {
   return until('the files to be repaired', 60_000, () => differing().length === 0).catch((error) => {
     throw new Error(`${error.message}: ${differing().join(', ')}`);
   });
 }
 
-async function checkRandomFlips(cluster: Cluster, random, note: Note) {
+async function checkRandomFlips(cluster: Cluster, note: Note) {
   const expected = await Promise.all(TOPICS.map((topic) => consume(cluster, topic)));
   deepStrictEqual(
     expected.slice(0, 3).map((text) => text.split('\n').length - 1),
@@ -160,7 +155,7 @@ async function checkRandomFlips(cluster: Cluster, random, note: Note) {
   );
   const differing = snapshot(cluster);
   const leaders = await Promise.all(TOPICS.map(async (topic) => (await partitionOf(cluster, topic)).leader));
-  const flips = flipAtRandom(cluster, random);
+  const flips = flipAtRandom(cluster);
   const onLeaders = flips.filter(({ topic, id }) => leaders[TOPICS.indexOf(topic)] === id).length;
   const startMs = Date.now();
   try {
@@ -194,7 +189,7 @@ async function checkVerify(cluster: Cluster) {
   await setScrubber(cluster, false);
   await Promise.all(TOPICS.map((topic) => expectIntact(cluster, topic)));
   const differing = snapshot(cluster);
-  const batch = closedBatches(cluster, 2, 'plain')[50];
+  const batch = closedBatches(cluster, 2, 'plain')[50]!;
   flip(batch, 100, 1);
   const { code, stdout } = await verify(cluster, 'plain', '--partition=0');
   const line = `broker 2, segment ${basename(batch.path)}, offsets ${batch.baseOffset} to ${batch.nextOffset - 1}: corrupt`;
@@ -207,10 +202,11 @@ async function checkStoppedBroker(cluster: Cluster) {
   cluster.signal('broker', 3, 'SIGTERM');
   await cluster.exited('broker', 3, 30_000);
   const { code, stdout } = await verify(cluster, 'plain', '-o', 'json');
-  const unchecked = JSON.parse(stdout)[0].replicas.filter(({ error }) => error !== '');
+  const [{ replicas }]: [Json<PartitionVerification>] = JSON.parse(stdout);
+  const unchecked = replicas.filter(({ error }) => error !== '');
   deepStrictEqual([code, unchecked.map(({ brokerId }) => brokerId)], [5, [3]]);
-  flip(closedBatches(cluster, 3, 'plain')[30], 10, 0x40);
-  flip(closedBatches(cluster, 3, 'compressed')[70], 80, 1);
+  flip(closedBatches(cluster, 3, 'plain')[30]!, 10, 0x40);
+  flip(closedBatches(cluster, 3, 'compressed')[70]!, 80, 1);
   cluster.restart('broker', 3);
   await cluster.isReady('broker', 3, 60_000);
   await setScrubber(cluster, true);
@@ -220,13 +216,13 @@ async function checkStoppedBroker(cluster: Cluster) {
 async function checkLastCopy(cluster: Cluster) {
   const topic = 'two-copies';
   const holders = (await partitionOf(cluster, topic)).replicas.map(({ id }) => id);
-  const newcomer = BROKERS.find((id) => !holders.includes(id));
-  const bytesOn = (id) => unlessReplaced(() => logBytes(directoryOf(cluster, id, topic))) ?? Buffer.alloc(0);
+  const newcomer = BROKERS.find((id) => !holders.includes(id))!;
+  const bytesOn = (id: number) => unlessReplaced(() => logBytes(directoryOf(cluster, id, topic))) ?? Buffer.alloc(0);
   const records = await consume(cluster, topic);
-  const intact = bytesOn(holders[0]);
-  const batches = holders.map((id) => closedBatches(cluster, id, topic)[25]);
+  const intact = bytesOn(holders[0]!);
+  const batches = holders.map((id) => closedBatches(cluster, id, topic)[25]!);
   for (const batch of batches) flip(batch, 100, 1);
-  const corrupt = bytesOn(holders[0]);
+  const corrupt = bytesOn(holders[0]!);
   const finding = await until('the health report to name the partition', 60_000, async () =>
     (await corruptionFindings(cluster)).find(
       ({ code, problem }) => code === 'REPLICA_UNREPAIRABLE' && /brokers \d and/.test(problem),
@@ -238,7 +234,7 @@ async function checkLastCopy(cluster: Cluster) {
   expect(verified.code === 4 && verified.stdout.includes(': 2 problems '), `exit ${verified.code}: ${verified.stdout}`);
 
   await milenaJson('topic', 'reassign', topic, `0=${[...holders, newcomer]}`, '-b', cluster.bootstrap);
-  const prefix = intact.subarray(0, intact.indexOf(batches[0].bytes));
+  const prefix = intact.subarray(0, intact.indexOf(batches[0]!.bytes));
   await until('the new replica to reach the corrupt batch', 60_000, () => {
     return existsSync(directoryOf(cluster, newcomer, topic)) && bytesOn(newcomer).length >= prefix.length;
   });
@@ -248,7 +244,7 @@ async function checkLastCopy(cluster: Cluster) {
   for (const id of holders) expect(bytesOn(id).equals(corrupt), `broker ${id} changed a last copy`);
 
   // One copy becomes readable again.
-  flip(batches[1], 100, 1);
+  flip(batches[1]!, 100, 1);
   await until('all three replicas to be intact', 60_000, () => BROKERS.every((id) => bytesOn(id).equals(intact)));
   await until('the finding to end', 30_000, async () => (await corruptionFindings(cluster)).length === 0);
   deepStrictEqual(await consume(cluster, topic), records);
@@ -256,8 +252,6 @@ async function checkLastCopy(cluster: Cluster) {
 }
 
 export async function run(note: Note, { startCluster }: CaseContext) {
-  const seed = process.env.BIT_ROT_SEED ?? `${commitNumber()}`;
-  note(`BIT_ROT_SEED=${seed}`);
   const cluster = await startCluster({
     controllers: 1,
     gateways: 1,
@@ -272,12 +266,10 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   });
   try {
     await fill(cluster);
-    await checkRandomFlips(cluster, seededRandom(seed), note);
+    await checkRandomFlips(cluster, note);
     await checkVerify(cluster);
     await checkStoppedBroker(cluster);
     await checkLastCopy(cluster);
-  } catch (error) {
-    throw withDetails(error, `BIT_ROT_SEED=${seed}`);
   } finally {
     await cluster.stop();
   }

@@ -4,7 +4,7 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { checkPartitionDirectory } from '../harness/clients/check-partition-directory.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
-import { readTable } from '../harness/clients/kcat.ts';
+import { readTable, type TableRow } from '../harness/clients/kcat.ts';
 import { python } from '../harness/prerequisites.ts';
 import { expect, run as runTool, until } from '../harness/process.ts';
 
@@ -42,8 +42,8 @@ function sizeOf(directory: string) {
 }
 
 /** Checks that every key has its last value, or none if it was deleted, and that offsets increase. */
-function checkTable(rows, keys: number, rounds: number) {
-  const table = new Map();
+function checkTable(rows: readonly TableRow[], keys: number, rounds: number) {
+  const table = new Map<number, string | null>();
   let previous = -1;
   for (const [offset, key, value] of rows) {
     expect(offset > previous, `offset ${offset} follows ${previous}`);
@@ -58,7 +58,7 @@ function checkTable(rows, keys: number, rounds: number) {
 }
 
 /** Checks that the Java consumer and kafkajs also read past the offset gaps. */
-async function checkOtherReaders(bootstrap: string, rows) {
+async function checkOtherReaders(bootstrap: string, rows: readonly TableRow[]) {
   const java = await kafkaTool(
     'kafka-console-consumer',
     bootstrap,
@@ -81,7 +81,8 @@ async function checkOtherReaders(bootstrap: string, rows) {
 export async function run(note: Note, { startCluster, rounds }: CaseContext) {
   // With --rounds 20 a million keys are written twenty times, and read by kcat and dump-log only.
   const isLarge = rounds !== undefined;
-  const [keys, times] = isLarge ? [1_000_000, rounds] : [5_000, 40];
+  const keys = isLarge ? 1_000_000 : 5_000;
+  const times = rounds ?? 40;
   const segmentBytes = (isLarge ? 32 : 1) * 1024 * 1024;
   const cluster = await startCluster({
     controllers: 1,

@@ -36,12 +36,12 @@ const filesBelow = (directory: string) =>
 /** The corruptions for a file: all of them with --rounds, otherwise one that varies from file to file. */
 function corruptionsOf(file: string, index: number, isThorough: boolean) {
   const possible = Object.entries(corruptions).filter(([what]) => what === 'removed' || statSync(file).size > 0);
-  return isThorough ? possible : [possible[index % possible.length]];
+  return isThorough ? possible : [possible[index % possible.length]!];
 }
 
 /** Restarts the node. Returns the records read (`undefined` if the node exits) and its log output. */
-async function startAgain(cluster: Cluster, records) {
-  const output = [];
+async function startAgain(cluster: Cluster, records: Awaited<ReturnType<typeof createRecords>>) {
+  const output: Buffer[] = [];
   const child = cluster.restart('broker', 1);
   child.stderr.on('data', (chunk) => output.push(chunk));
   const ended = () => child.exitCode !== null;

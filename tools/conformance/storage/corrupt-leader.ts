@@ -18,7 +18,7 @@ const topic = 'corrupt-leader';
 const withinMs = 60_000;
 const segmentMs = 500;
 
-const leaderOf = async (bootstrap: string) => (await metadataOf(bootstrap, topic)).topics[0].partitions[0].leader;
+const leaderOf = async (bootstrap: string) => (await metadataOf(bootstrap, topic)).topics[0]!.partitions[0]!.leader;
 
 async function loseNothing(cluster: Cluster) {
   const shape = ['--partitions=1', '--replication-factor=2', `--config=segment.ms=${segmentMs}`];
@@ -27,7 +27,7 @@ async function loseNothing(cluster: Cluster) {
   await pause(2 * segmentMs);
   await produceLines(cluster.bootstrap, topic, 'next segment\n');
   const leader = await leaderOf(cluster.bootstrap);
-  const follower = cluster.ids('broker').find((id) => id !== leader);
+  const follower = cluster.ids('broker').find((id) => id !== leader)!;
   const bootstrap = cluster.listener('broker', leader, 'PLAINTEXT');
   cluster.signal('broker', follower, 'SIGSTOP');
   try {
@@ -35,7 +35,7 @@ async function loseNothing(cluster: Cluster) {
     for (const input of ['first\n', 'second\n']) {
       await execute('kcat', ['-b', bootstrap, '-P', '-t', topic, '-X', 'acks=1'], { input });
     }
-    flip(batchesIn(join(cluster.data, `broker-${leader}`, `${topic}-0`))[0], 70, 1);
+    flip(batchesIn(join(cluster.data, `broker-${leader}`, `${topic}-0`))[0]!, 70, 1);
     await until('the scrubber to find the corruption', withinMs, () =>
       Buffer.concat(cluster.errors).includes('found corrupt range'),
     );

@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { batchesIn, flip, HEADER_BYTES } from '../harness/bit-rot/segment-bytes.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
+import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
 import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { RecordingKafkaClient } from '../harness/differential/kafka-protocol/recording-kafka-client.ts';
 import { expect, run as runTool, until } from '../harness/process.ts';
@@ -30,12 +31,12 @@ const set = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 1, set });
   try {
-    const [id] = cluster.ids('broker');
+    const id = cluster.ids('broker')[0]!;
     await fill(cluster);
     cluster.signal('broker', id, 'SIGTERM');
     await cluster.exited('broker', id, 30_000);
     const directory = join(cluster.data, `broker-${id}`);
-    for (const topic of TOPICS) flip(batchesIn(join(directory, `${topic}-0`))[0], HEADER_BYTES + 6, 1);
+    for (const topic of TOPICS) flip(batchesIn(join(directory, `${topic}-0`))[0]!, HEADER_BYTES + 6, 1);
     // With these caches, the coordinators would not read the start of their logs.
     for (const cache of ['.coordinator-state', '.transaction-state', '.share-state'])
       rmSync(join(directory, cache), { recursive: true, force: true });
@@ -55,11 +56,11 @@ export async function run(note: Note, { startCluster }: CaseContext) {
 }
 
 function admin(cluster: Cluster, ...args: string[]) {
-  const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
+  const gateway = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
   return runTool(process.execPath, [milena, ...args, '--admin-server', gateway], { anyExit: true });
 }
 
-async function request(cluster: Cluster, api: string, version: number, body) {
+async function request<Api extends string>(cluster: Cluster, api: Api, version: number, body: object) {
   const client = new RecordingKafkaClient(cluster.bootstrap, '');
   try {
     return await client.request(api, version, body);
@@ -93,7 +94,8 @@ async function discard(cluster: Cluster, topic: string) {
     const args = ['topic', 'discard-corrupt', topic, '--partition', '0', '-o', 'json', ...flags];
     const { code, stdout, stderr } = await admin(cluster, ...args);
     expect(code === 0, `discard-corrupt ${topic}: ${stderr}`);
-    const ends = JSON.parse(stdout).flatMap(({ lost }) => lost.map(({ endOffset }) => Number(endOffset)));
+    const ranges: CliOutputs['topic discard-corrupt'] = JSON.parse(stdout);
+    const ends = ranges.flatMap(({ lost }) => lost.map(({ endOffset }) => Number(endOffset)));
     deepStrictEqual(ends, [1], `the lost offsets of ${topic}: ${stdout}`);
   }
   expect((await verify()) === 0, `${topic} is still corrupt`);

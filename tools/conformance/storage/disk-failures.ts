@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { untilQuorum } from '../harness/clients/controllers.ts';
+import { untilQuorum, type QuorumDescription } from '../harness/clients/controllers.ts';
 import { codeOf, FailingDisk, forget } from '../harness/clients/failing-disk.ts';
 import { metadataOf, readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
@@ -34,13 +34,37 @@ const endsWithinMs = 20_000;
 const goesOnWithinMs = 15_000;
 const comesBackWithinMs = 40_000;
 
-const directoryOf = (cluster: Cluster, { role, id }) => join(cluster.data, `${role}-${id}`);
-const metadataLog = (cluster: Cluster, node) => join(directoryOf(cluster, node), '__cluster_metadata-0');
+interface Node {
+  role: 'controller' | 'broker';
+  id: number;
+}
+
+/** A fault in some `files` of one node. `provoke` makes the node write them, and returns a function that undoes that. */
+interface Cell {
+  what: string;
+  role: Node['role'];
+  leads: boolean;
+  fault: keyof typeof codeOf;
+  files: (cluster: Cluster, node: Node) => string;
+  provoke?: (cluster: Cluster) => Promise<() => unknown>;
+}
+
+type EveryLoad = Awaited<ReturnType<typeof startEveryLoad>>;
+
+interface Setting {
+  disk: FailingDisk;
+  load: EveryLoad;
+  /** The standard error of all processes. */
+  output: readonly Buffer[];
+}
+
+const directoryOf = (cluster: Cluster, { role, id }: Node) => join(cluster.data, `${role}-${id}`);
+const metadataLog = (cluster: Cluster, node: Node) => join(directoryOf(cluster, node), '__cluster_metadata-0');
 
 /** Waits until every voter has caught up, and returns the active controller. */
 async function activeController(cluster: Cluster) {
   const ids = cluster.ids('controller');
-  const level = ({ voters, leaderId }) =>
+  const level = ({ voters, leaderId }: QuorumDescription) =>
     leaderId >= 0 && voters.length === ids.length && voters.every(({ lag }) => lag >= 0 && lag < 50);
   return (await untilQuorum('every voter to be level', cluster, ids, level)).leaderId;
 }
@@ -48,15 +72,15 @@ async function activeController(cluster: Cluster) {
 /** Leader of the first partition that clients write to. */
 async function leadingBroker(cluster: Cluster) {
   const metadata = await metadataOf(cluster.bootstrap, topic);
-  return metadata.topics[0].partitions.find(({ partition }) => partition === 0).leader;
+  return metadata.topics[0]!.partitions.find(({ partition }) => partition === 0)!.leader;
 }
 
 const leaderOf = { controller: activeController, broker: leadingBroker };
 
 /** The process whose disk is to fail: the one that leads, or another. */
-async function victimOf(cluster: Cluster, { role, leads }) {
+async function victimOf(cluster: Cluster, { role, leads }: Cell): Promise<Node> {
   const leader = await leaderOf[role](cluster);
-  return { role, id: leads ? leader : cluster.ids(role).find((id) => id !== leader) };
+  return { role, id: leads ? leader : cluster.ids(role).find((id) => id !== leader)! };
 }
 
 /** Ends the active controller, so that the others must vote, and starts it again. */
@@ -66,16 +90,16 @@ async function election(cluster: Cluster) {
   return () => cluster.restart('controller', id);
 }
 
-const everything = (cluster: Cluster, node) => `${directoryOf(cluster, node)}/`;
-const metadataSegments = (cluster: Cluster, node) => `${metadataLog(cluster, node)}/0000`;
-const quorumState = (cluster: Cluster, node) => `${metadataLog(cluster, node)}/quorum-state`;
-const partitionFiles = (cluster: Cluster, node) => `${directoryOf(cluster, node)}/${topic}-0/`;
+const everything = (cluster: Cluster, node: Node) => `${directoryOf(cluster, node)}/`;
+const metadataSegments = (cluster: Cluster, node: Node) => `${metadataLog(cluster, node)}/0000`;
+const quorumState = (cluster: Cluster, node: Node) => `${metadataLog(cluster, node)}/quorum-state`;
+const partitionFiles = (cluster: Cluster, node: Node) => `${directoryOf(cluster, node)}/${topic}-0/`;
 
 /**
  * The fault matrix: which node, which files, which fault and any extra action. Controllers and brokers alternate, so
  * one recovers while the next of the other kind fails.
  */
-const cells = [
+const cells: Cell[] = [
   { what: 'full: a controller that follows', role: 'controller', leads: false, fault: 'full', files: everything },
   { what: 'full, its metadata too: a leading broker', role: 'broker', leads: true, fault: 'full', files: everything },
   { what: 'full: the active controller', role: 'controller', leads: true, fault: 'full', files: everything },
@@ -105,7 +129,7 @@ const cells = [
   },
 ];
 
-async function isReady(cluster: Cluster, { role, id }) {
+async function isReady(cluster: Cluster, { role, id }: Node) {
   const monitor = cluster.monitor(role, id);
   return (
     (await fetchFrom(monitor, '/readyz', { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200
@@ -113,11 +137,11 @@ async function isReady(cluster: Cluster, { role, id }) {
 }
 
 /** Waits until new writes of every kind are acknowledged, and returns the ms that took. */
-async function goesOn(load) {
+async function goesOn(load: EveryLoad) {
   const started = performance.now();
   const before = load.acknowledged();
   await until(`writes of each kind after ${before}`, goesOnWithinMs, () =>
-    load.acknowledged().every((count, index) => count > before[index] + 2),
+    load.acknowledged().every((count, index) => count > before[index]! + 2),
   ).catch((error) => {
     throw new Error(`${error.message}: ${load.acknowledged()}`);
   });
@@ -125,18 +149,18 @@ async function goesOn(load) {
 }
 
 /** Waits for the log line that gives a process's exit reason. It may arrive after the exit. */
-function lastWords(what: string, output, accepts) {
+function lastWords(what: string, output: () => string, accepts: (line: string) => boolean) {
   return until(what, 5_000, () => output().trim().split('\n').findLast(accepts)).catch((error) => {
     throw new Error(`${error.message}:\n${output().slice(-3000)}`);
   });
 }
 
 /** Checks that a start on a completely full disk also exits with the disk error. */
-async function refusesToStart(cluster: Cluster, { role, id }, disk) {
+async function refusesToStart(cluster: Cluster, { role, id }: Node, disk: FailingDisk) {
   const directory = directoryOf(cluster, { role, id });
   disk.fail('full', `${directory}/`);
   const child = cluster.restart(role, id);
-  const output = [];
+  const output: Buffer[] = [];
   child.stderr.on('data', (chunk) => output.push(chunk));
   const code = await cluster.exited(role, id, endsWithinMs);
   expect(code === 1, `${role} ${id} ended with code ${code} on a full disk`);
@@ -145,7 +169,15 @@ async function refusesToStart(cluster: Cluster, { role, id }, disk) {
 }
 
 /** Waits until the process exits with code 1 and a last line that names the path and the error. Returns that line. */
-async function endsByItsDisk(cluster: Cluster, { node: { role, id }, kind, disk, outputSince }) {
+async function endsByItsDisk(
+  cluster: Cluster,
+  {
+    node: { role, id },
+    kind,
+    disk,
+    outputSince,
+  }: { node: Node; kind: Cell['fault']; disk: FailingDisk; outputSince: () => string },
+) {
   const pid = cluster.pid(role, id);
   const facts = () => JSON.stringify(disk.calls().slice(0, 5));
   const code = await cluster.exited(role, id, endsWithinMs).catch((error) => {
@@ -163,7 +195,7 @@ async function endsByItsDisk(cluster: Cluster, { node: { role, id }, kind, disk,
   return { failed, words: await lastWords(`${codeOf[kind]} and one of ${facts()}`, outputSince, names) };
 }
 
-async function comesBack(cluster: Cluster, node) {
+async function comesBack(cluster: Cluster, node: Node) {
   const started = performance.now();
   cluster.restart(node.role, node.id);
   await until(`${node.role} ${node.id} to be ready`, comesBackWithinMs, () => isReady(cluster, node));
@@ -176,7 +208,7 @@ const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
 /**
  * Injects a disk fault, and clears it once the process has exited and writes have resumed. `back` settles on recovery.
  */
-async function oneCell(cluster: Cluster, { cell, disk, load, output }) {
+async function oneCell(cluster: Cluster, { cell, disk, load, output }: Setting & { cell: Cell }) {
   const node = await victimOf(cluster, cell);
   const before = output.length;
   const outputSince = () => Buffer.concat(output.slice(before)).toString();
@@ -198,8 +230,8 @@ async function oneCell(cluster: Cluster, { cell, disk, load, output }) {
 }
 
 /** Runs the faults in turn, each once the previous victim of the same role has recovered. */
-async function everyCell(cluster: Cluster, { note, disk, load, output }) {
-  const backs = new Map();
+async function everyCell(cluster: Cluster, { note, disk, load, output }: Setting & { note: Note }) {
+  const backs = new Map<Node['role'], Promise<number>>();
   for (const cell of cells) {
     await backs.get(cell.role);
     const { back, summary } = await oneCell(cluster, { cell, disk, load, output });
@@ -237,7 +269,7 @@ async function startEveryLoad(cluster: Cluster) {
   const counts = ['--partitions', `${partitions}`, '--replication-factor', '3'];
   const configs = ['--config', 'flush.messages=1', '--config', 'min.insync.replicas=2'];
   await milenaJson('topic', 'create', topic, ...counts, ...configs, ...address);
-  const [gateway] = cluster.ids('gateway');
+  const gateway = cluster.ids('gateway')[0]!;
   const writers = startWriters({ bootstrap: cluster.bootstrap, gateway: cluster.listener('gateway', gateway, 'HTTP') });
   const records = await startLoad({
     bootstrap: cluster.bootstrap,
@@ -255,7 +287,7 @@ async function startEveryLoad(cluster: Cluster) {
 
 export async function run(note: Note, { startCluster }: CaseContext) {
   const disk = new FailingDisk();
-  const output = [];
+  const output: Buffer[] = [];
   const cluster = await startCluster({
     controllers: 3,
     brokers: 3,

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
-import { verifyLoad, startLoad } from '../harness/clients/load.ts';
+import { verifyLoad, startLoad, type Load } from '../harness/clients/load.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { expect, run as execute, spread, until } from '../harness/process.ts';
@@ -28,7 +28,7 @@ const readWithinMs = 10_000;
 /** Reads the first record repeatedly. `stop` returns the duration of each read, and throws if one failed. */
 function keepReading(bootstrap: string) {
   const args = ['-b', bootstrap, '-C', '-t', topic, '-p', '0', '-o', 'beginning', '-c', '1', '-q', '-f', '%s'];
-  const took = [];
+  const took: number[] = [];
   let isStopped = false;
   const reading = (async () => {
     while (!isStopped) {
@@ -50,11 +50,11 @@ function keepReading(bootstrap: string) {
 }
 
 const diskOf = async (cluster: Cluster) =>
-  (await milenaJson('broker', 'list', '--bootstrap-server', cluster.bootstrap))[0].disk;
+  (await milenaJson('broker', 'list', '--bootstrap-server', cluster.bootstrap))[0]!.disk;
 
-const countOf = (load) => load.rows().filter(({ error }) => error === undefined).length;
+const countOf = (load: Load) => load.rows().filter(({ error }) => error === undefined).length;
 
-async function untilFull(cluster: Cluster, load) {
+async function untilFull(cluster: Cluster, load: Load) {
   await until('the disk to be full', fullWithinMs, async () => (await diskOf(cluster)) === 'full');
   const before = countOf(load);
   await delay(1_500);
@@ -62,7 +62,7 @@ async function untilFull(cluster: Cluster, load) {
 }
 
 /** Frees disk space and returns the ms until a record is acknowledged. */
-async function writesAgain(load, makeRoom) {
+async function writesAgain(load: Load, makeRoom: () => unknown) {
   const before = countOf(load);
   const started = performance.now();
   await makeRoom();
@@ -76,7 +76,9 @@ async function othersGoOn(cluster: Cluster, group: string) {
   const member = ['-b', cluster.bootstrap, '-G', group, '-q', '-c', '100', '-X', 'auto.offset.reset=earliest', topic];
   await execute('kcat', member, { timeoutMs: 30_000 });
   const described = await milenaJson('group', 'describe', group, ...at);
-  const committed = [described].flat()[0].offsets.reduce((sum, each) => sum + Math.max(0, each.committed ?? 0), 0);
+  const committed = [described]
+    .flat()[0]!
+    .offsets.reduce((sum, each) => sum + Math.max(0, Number(each.committed ?? 0)), 0);
   expect(committed >= 100, `${committed} of 100 records read are committed`);
   await milenaJson('topic', 'create', `made-by-${group}`, ...at);
   await milenaJson('topic', 'delete', `made-by-${group}`, ...at);
@@ -85,7 +87,7 @@ async function othersGoOn(cluster: Cluster, group: string) {
 export async function run(note: Note) {
   const disk = await mountSmallDisk(diskMiB);
   let cluster;
-  let load;
+  let load: Load | undefined;
   try {
     cluster = await startCombinedNodes({ count: 1, set: { 'log.dirs': disk.directory } });
     const others = join(disk.directory, 'written-by-others');
@@ -94,7 +96,7 @@ export async function run(note: Note) {
     await milenaJson('topic', 'create', topic, '--partitions', `${partitions}`, ...at);
     const from = { bootstrap: cluster.bootstrap, topic, partitions, directory: cluster.data };
     load = await startLoad({ ...from, rate: 200, keyBytes: 10_000 });
-    await until('a first record', 15_000, () => countOf(load) > 0);
+    await until('a first record', 15_000, () => countOf(load!) > 0);
     const reader = keepReading(cluster.bootstrap);
     await untilFull(cluster, load);
     await othersGoOn(cluster, 'while-full');

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { FailingDisk } from '../harness/clients/failing-disk.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
-import { metadataOf, readAll } from '../harness/clients/kcat.ts';
+import { metadataOf, readAll, type KcatPartition } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, until } from '../harness/process.ts';
@@ -20,7 +20,7 @@ const topic = 'spread';
 const partitions = 6;
 const boundMs = 45_000;
 
-const directoriesOf = (cluster: Cluster, id) =>
+const directoriesOf = (cluster: Cluster, id: number) =>
   ['', '-b', '-c'].map((suffix) => join(cluster.data, `broker-${id}${suffix}`));
 
 /** Every broker is given two more log directories, and starts again. */
@@ -40,7 +40,14 @@ async function addDirectories(cluster: Cluster) {
 /** The replicas and the error of each log directory by broker, according to `kafka-log-dirs`. */
 async function describe(cluster: Cluster) {
   const output = await kafkaTool('kafka-log-dirs', cluster.bootstrap, '--describe', '--topic-list', topic);
-  const { brokers } = JSON.parse(output.slice(output.indexOf('{')));
+  const {
+    brokers,
+  }: {
+    brokers: {
+      broker: number;
+      logDirs: { logDir: string; error: string | null; partitions: { partition: string }[] }[];
+    }[];
+  } = JSON.parse(output.slice(output.indexOf('{')));
   return new Map(
     brokers.map(({ broker, logDirs }) => [broker, new Map(logDirs.map(({ logDir, ...rest }) => [logDir, rest]))]),
   );
@@ -61,7 +68,7 @@ async function moves(cluster: Cluster) {
     kafkaTool('kafka-reassign-partitions', cluster.bootstrap, '--reassignment-json-file', file, ...args);
   const executed = await tool('--execute', '--replica-alter-log-dirs-throttle', '20000');
   expect(executed.includes('Successfully started moving log directory'), `execute printed:\n${executed}`);
-  const [victim] = ids;
+  const victim = ids[0]!;
   await cluster.kill9('broker', victim);
   cluster.restart('broker', victim);
   await cluster.isReady('broker', victim, boundMs);
@@ -75,24 +82,27 @@ async function moves(cluster: Cluster) {
 
 /** Fails a log directory whose loss the broker must survive. */
 async function fails(cluster: Cluster, disk: FailingDisk) {
-  const [, id] = cluster.ids('broker');
-  const [, failing] = directoriesOf(cluster, id);
-  const ofBroker = (await describe(cluster)).get(id);
-  const inIt = ofBroker.get(failing).partitions.map(({ partition }) => Number(partition.split('-').at(-1)));
+  const id = cluster.ids('broker')[1]!;
+  const failing = directoriesOf(cluster, id)[1]!;
+  const ofBroker = (await describe(cluster)).get(id)!;
+  const inIt = ofBroker.get(failing)!.partitions.map(({ partition }) => Number(partition.split('-').at(-1)));
   expect(inIt.length > 0, `${failing} has no partition`);
   disk.fail('sync', `${failing}/`);
-  const isLedElsewhere = ({ partition, leader, isrs }) =>
+  const isLedElsewhere = ({ partition, leader, isrs }: KcatPartition) =>
     !inIt.includes(partition) || (leader >= 0 && leader !== id && isrs.every((replica) => replica.id !== id));
   await until(`others to lead what was in ${failing}`, boundMs, async () => {
     const { topics } = await metadataOf(cluster.bootstrap, topic);
-    return topics[0].partitions.every(isLedElsewhere);
+    return topics[0]!.partitions.every(isLedElsewhere);
   });
-  const after = (await describe(cluster)).get(id);
-  expect(/KafkaStorageException/.test(after.get(failing).error), `it has the error ${after.get(failing).error}`);
+  const after = (await describe(cluster)).get(id)!;
+  expect(
+    /KafkaStorageException/.test(after.get(failing)!.error ?? ''),
+    `it has the error ${after.get(failing)!.error}`,
+  );
   const others = [...after].filter(([path]) => path !== failing);
   expect(others.length === 2 && others.every(([, { error }]) => error === null), 'another directory failed with it');
   const brokers = await milenaJson('broker', 'list', '--bootstrap-server', cluster.bootstrap);
-  const own = brokers.find((broker) => broker.id === id);
+  const own = brokers.find((broker) => broker.id === id)!;
   expect(own.disk === 'failed', `milena broker list says ${JSON.stringify(own)}`);
   disk.heal();
   await cluster.kill9('broker', id);

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Writable } from 'node:stream';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { checkPartitionDirectory } from '../harness/clients/check-partition-directory.ts';
@@ -24,14 +25,14 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   try {
     const address = ['--bootstrap-server', cluster.bootstrap];
     await milenaJson('topic', 'create', topic, '--partitions', '1', '--replication-factor', '1', ...address);
-    const write = (stdin) => {
+    const write = (stdin: Writable) => {
       for (let index = 0; index < records; index += 1) stdin.write(`${`${index}`.padEnd(200, '.')}\n`);
       stdin.end();
     };
     // Small batches, so that every segment has several index entries.
     await produceLines(cluster.bootstrap, topic, write, { batchRecords: 100 });
     const directory = join(cluster.data, 'broker-1', `${topic}-0`);
-    for (const signal of ['SIGKILL', 'SIGTERM']) {
+    for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
       cluster.signal('broker', 1, signal);
       await cluster.exited('broker', 1, 10_000);
       if (signal === 'SIGKILL') {

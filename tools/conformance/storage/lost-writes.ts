@@ -21,9 +21,16 @@ const withinMs = 60_000;
 /** How long a wrong election gets to happen, once its broker is ready. */
 const wrongElectionMs = 2_000;
 
+type Volume = Awaited<ReturnType<typeof mountXfsVolume>>;
+type VolumeFault = 'drop' | 'exhaust';
+
 /** Three brokers, of which broker 1 has its log directory on the volume. */
 class Fixture {
-  constructor(cluster: Cluster, volume) {
+  readonly cluster: Cluster;
+  readonly volume: Volume;
+  readonly logDir: string;
+
+  constructor(cluster: Cluster, volume: Volume) {
     this.cluster = cluster;
     this.volume = volume;
     this.logDir = join(volume.directory, 'data');
@@ -32,9 +39,9 @@ class Fixture {
   async moveToVolume() {
     await this.stop(1);
     const { argv } = this.cluster.process('broker', 1);
-    const config = argv[argv.indexOf('--config') + 1];
+    const config = argv[argv.indexOf('--config') + 1]!;
     const properties = readProperties(config);
-    cpSync(properties['log.dirs'], this.logDir, { recursive: true });
+    cpSync(properties['log.dirs']!, this.logDir, { recursive: true });
     writeProperties(config, { ...properties, 'log.dirs': this.logDir });
     await this.start(1);
   }
@@ -45,13 +52,13 @@ class Fixture {
   }
 
   /** Signals a broker, unless it has exited by itself, and waits for its end. */
-  async stop(id: number, signal = 'SIGTERM') {
+  async stop(id: number, signal: NodeJS.Signals = 'SIGTERM') {
     if (this.cluster.isAlive('broker', id)) this.cluster.signal('broker', id, signal);
     await this.cluster.exited('broker', id, withinMs);
   }
 
   /** Creates a topic of one partition with three replicas in sync, of which two must acknowledge. */
-  async createTopic(topic: string, ...configs) {
+  async createTopic(topic: string, ...configs: string[]) {
     const settings = ['min.insync.replicas=2', ...configs].flatMap((config) => ['--config', config]);
     const shape = ['--partitions', '1', '--replication-factor', '3'];
     await milenaJson('topic', 'create', topic, ...shape, ...settings, '--bootstrap-server', this.cluster.bootstrap);
@@ -61,7 +68,7 @@ class Fixture {
   async partition(topic: string) {
     const running = this.cluster.ids('broker').filter((id) => this.cluster.isAlive('broker', id));
     const bootstrap = running.map((id) => this.cluster.listener('broker', id, 'PLAINTEXT')).join(',');
-    return (await metadataOf(bootstrap, topic)).topics[0].partitions[0];
+    return (await metadataOf(bootstrap, topic)).topics[0]!.partitions[0]!;
   }
 
   untilIsr(topic: string, ids: number[]) {
@@ -88,7 +95,7 @@ class Fixture {
   }
 
   /** Fails the volume, ends broker 1 with `signal`, and mounts the volume again. Returns the bytes that the log lost. */
-  async failVolume(topic: string, fault, signal) {
+  async failVolume(topic: string, fault: VolumeFault, signal?: NodeJS.Signals) {
     const bytes = () => this.segments(topic).reduce((sum, path) => sum + statSync(path).size, 0);
     const before = bytes();
     await this.volume[fault]();
@@ -103,7 +110,7 @@ class Fixture {
   }
 
   /** Starts `first`, which lack records, well before `last`. No record may be lost. */
-  async expectToWait(topic: string, { first, last }) {
+  async expectToWait(topic: string, { first, last }: { first: number[]; last: number[] }) {
     await this.start(...first);
     await pause(wrongElectionMs);
     await this.start(...last);
@@ -113,7 +120,7 @@ class Fixture {
 }
 
 /** Broker 1 loses writes while it is one of the last two ISR members. A SIGTERM must not make that a clean shutdown. */
-async function eligibleReplicaLosesWrites(fixture, fault: string, signal: string) {
+async function eligibleReplicaLosesWrites(fixture: Fixture, fault: VolumeFault, signal: NodeJS.Signals) {
   const topic = `${fault}-${signal}`;
   await fixture.createTopic(topic);
   await fixture.stop(3);
@@ -125,7 +132,7 @@ async function eligibleReplicaLosesWrites(fixture, fault: string, signal: string
 }
 
 /** With flush.messages=1, log recovery truncates synced records at a corrupt batch. */
-async function syncedReplicaIsCorrupt(fixture) {
+async function syncedReplicaIsCorrupt(fixture: Fixture) {
   const topic = 'synced';
   await fixture.createTopic(topic, 'flush.messages=1');
   await produceLines(fixture.cluster.bootstrap, topic, '0\n');
@@ -134,15 +141,15 @@ async function syncedReplicaIsCorrupt(fixture) {
   await fixture.stop(1, 'SIGKILL');
   await fixture.untilIsr(topic, [2]);
   await fixture.stop(2);
-  const [segment] = fixture.segments(topic);
+  const segment = fixture.segments(topic)[0]!;
   const bytes = readFileSync(segment);
-  bytes[bytes.length - 1] ^= 1;
+  bytes[bytes.length - 1]! ^= 1;
   writeFileSync(segment, bytes);
   await fixture.expectToWait(topic, { first: [1, 3], last: [2] });
 }
 
 /** A clean shutdown has synced everything, so broker 1 leads alone although its volume dropped out afterwards. */
-async function volumeDropsAfterCleanShutdown(fixture) {
+async function volumeDropsAfterCleanShutdown(fixture: Fixture) {
   const topic = 'clean';
   await fixture.createTopic(topic);
   await fixture.stop(3);
@@ -158,7 +165,7 @@ async function volumeDropsAfterCleanShutdown(fixture) {
 }
 
 /** Every broker is killed, and the last leader loses writes. Kafka elects it, and loses them on all replicas. */
-async function lastLeaderLosesWrites(fixture) {
+async function lastLeaderLosesWrites(fixture: Fixture) {
   const topic = 'last-leader';
   await fixture.createTopic(topic);
   await fixture.stop(3, 'SIGKILL');
@@ -171,7 +178,7 @@ async function lastLeaderLosesWrites(fixture) {
 }
 
 /** An unclean election prefers broker 3, which left the ISR with every record, to broker 1, which was eligible for longer. */
-async function uncleanElection(fixture) {
+async function uncleanElection(fixture: Fixture) {
   const topic = 'unclean';
   await fixture.createTopic(topic);
   await fixture.produce(topic);

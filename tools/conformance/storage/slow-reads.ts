@@ -1,7 +1,7 @@
 import { readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { produceLines, readAll } from '../harness/clients/kcat.ts';
+import { produceLines, readAll, type KcatMetadata } from '../harness/clients/kcat.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { capture, expect, run as runProgram, until } from '../harness/process.ts';
 import {
@@ -35,7 +35,7 @@ const stalledBytesPerSecond = 64;
 const slowBytesPerSecond = 10e6;
 const boundMs = 30_000;
 
-function produce(bootstrap, topic: string, from: number, upTo: number) {
+function produce(bootstrap: string, topic: string, from: number, upTo: number) {
   const lines = Array.from({ length: upTo - from }, (_, index) => `${valueOf(from + index)}\n`).join('');
   return produceLines(bootstrap, topic, lines, { batchRecords: 16, timeoutMs: boundMs });
 }
@@ -48,7 +48,7 @@ function closedSegmentFiles(logDir: string, topic: string) {
   return names.filter((name) => !name.startsWith(active)).map((name) => join(directory, name));
 }
 
-async function pendingReads(cluster: Cluster, id) {
+async function pendingReads(cluster: Cluster, id: number) {
   const response = await fetchFrom(cluster.monitor('broker', id), '/metrics', {
     signal: AbortSignal.timeout(boundMs),
   }).catch((error) =>
@@ -58,7 +58,7 @@ async function pendingReads(cluster: Cluster, id) {
 }
 
 /** Fills the topics while the follower is down. Returns a time between the two halves of `searched`. */
-async function prepare(cluster: Cluster, { follower, bootstrap }) {
+async function prepare(cluster: Cluster, { follower, bootstrap }: { follower: number; bootstrap: string }) {
   const create = (topic: string, replicas: number) =>
     milenaJson(
       ...['topic', 'create', topic, '--partitions', '1', '--replication-factor', `${replicas}`],
@@ -69,7 +69,8 @@ async function prepare(cluster: Cluster, { follower, bootstrap }) {
   await cluster.exited('broker', follower, boundMs);
   await until('the follower to leave', boundMs, async () => {
     const { stdout } = await runProgram('kcat', ['-b', bootstrap, '-L', '-J']);
-    return JSON.parse(stdout).brokers.length === 1;
+    const { brokers }: KcatMetadata = JSON.parse(stdout);
+    return brokers.length === 1;
   });
   for (const topic of ['consumed', 'searched', 'tail']) await create(topic, 1);
   await produce(bootstrap, 'searched', 0, records / 2);
@@ -86,8 +87,9 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   let disk;
   let trace;
   try {
-    const [leader, follower] = cluster.ids('broker');
-    const [bootstrap] = cluster.bootstrap.split(',');
+    const leader = cluster.ids('broker')[0]!;
+    const follower = cluster.ids('broker')[1]!;
+    const bootstrap = cluster.bootstrap.split(',')[0]!;
     const middleMs = await prepare(cluster, { follower, bootstrap });
     const pid = cluster.pid('broker', leader);
     const logDir = join(cluster.data, `broker-${leader}`);

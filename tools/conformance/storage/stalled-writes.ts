@@ -24,7 +24,7 @@ const stalledMs = 10_000;
 const fastFencedMs = 6_000;
 
 /** Restarts a broker with a second log directory. */
-async function addDirectory(cluster: Cluster, id, directory: string) {
+async function addDirectory(cluster: Cluster, id: number, directory: string) {
   const file = join(cluster.data, `broker-${id}.properties`);
   const without = readFileSync(file, 'utf8').replace(/^log\.dirs=.*$/m, '');
   writeFileSync(file, `${without}\nlog.dirs=${join(cluster.data, `broker-${id}`)},${directory}\n`);
@@ -41,13 +41,22 @@ function produce(cluster: Cluster, count: number, ...options: string[]) {
   return runProgram('kcat', args, { input: lines, timeoutMs: boundMs * 2 });
 }
 
-async function ledBy(cluster: Cluster, id) {
+async function ledBy(cluster: Cluster, id: number) {
   const { topics } = await metadataOf(cluster.bootstrap, topic);
-  return topics[0].partitions.filter(({ leader }) => leader === id).map(({ partition }) => partition);
+  return topics[0]!.partitions.filter(({ leader }) => leader === id).map(({ partition }) => partition);
+}
+
+/** `slow` is the log directory of broker `id` whose disk stalls. */
+interface Setting {
+  cluster: Cluster;
+  disk: FailingDisk;
+  id: number;
+  slow: string;
+  note: Note;
 }
 
 /** Returns the number of records that it produced. */
-async function stallSyncs({ cluster, disk, id, slow, note }) {
+async function stallSyncs({ cluster, disk, id, slow, note }: Setting) {
   const led = await ledBy(cluster, id);
   const healthy = led.find((partition) => !readdirSync(slow).includes(`${topic}-${partition}`));
   expect(healthy !== undefined, `broker ${id} leads no partition in its first log directory`);
@@ -58,7 +67,7 @@ async function stallSyncs({ cluster, disk, id, slow, note }) {
   const latencies = [];
   for (const end = performance.now() + stalledMs; performance.now() < end;) {
     const began = performance.now();
-    let timer;
+    let timer: NodeJS.Timeout | undefined;
     const late = new Promise((resolve) => (timer = setTimeout(resolve, stalledMs, 'late')));
     const outcome = await Promise.race([produce(cluster, 1, '-p', `${healthy}`), late]);
     clearTimeout(timer);
@@ -76,16 +85,16 @@ async function stallSyncs({ cluster, disk, id, slow, note }) {
 }
 
 /** Returns the number of records that it produced. */
-async function stallWrites({ cluster, disk, id, slow, note }) {
+async function stallWrites({ cluster, disk, id, slow, note }: Setting) {
   disk.fail('halt', `${slow}/`);
   const stalled = produce(cluster, 400);
   stalled.catch(() => undefined);
   await until('a write to stall', boundMs, async () => disk.calls().length > 0);
   const began = performance.now();
-  const address = cluster.bootstrap.split(',')[1];
+  const address = cluster.bootstrap.split(',')[1]!;
   await until('the other brokers to lead all partitions', boundMs, async () => {
     const { topics } = await metadataOf(address, topic);
-    return topics[0].partitions.every(({ leader }) => leader >= 0 && leader !== id);
+    return topics[0]!.partitions.every(({ leader }) => leader >= 0 && leader !== id);
   });
   const replacedMs = Math.round(performance.now() - began);
   note(`broker ${id} lost its leaderships ${replacedMs} ms after a write stalled`);
@@ -102,7 +111,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const slow = mkdtempSync('/dev/shm/milena-conformance-');
   const cluster = await startCluster({ controllers: 1, brokers: 3, env: disk.environment });
   try {
-    const [id] = cluster.ids('broker');
+    const id = cluster.ids('broker')[0]!;
     await addDirectory(cluster, id, slow);
     const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
     const configs = ['--config', 'flush.messages=1', '--config', 'min.insync.replicas=2'];

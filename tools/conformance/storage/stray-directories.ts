@@ -2,6 +2,7 @@ import { deepStrictEqual } from 'node:assert';
 import { readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
+import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
 import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
@@ -21,16 +22,17 @@ const LINK = `live-0.${'a'.repeat(32)}-stray`;
 const cli = (...args: string[]) => runCommand(process.execPath, [milena, ...args], { anyExit: true });
 
 /** Waits until the health report has exactly these findings, and returns them. */
-function untilFindings(gateway: string[], codes) {
+function untilFindings(gateway: string[], codes: readonly string[]) {
   return until(`the findings [${codes}]`, WAIT_MS, async () => {
     const { stdout } = await cli('cluster', 'health', ...gateway, '-o', 'json');
-    const findings = stdout === '' ? undefined : JSON.parse(stdout).findings;
+    const findings: CliOutputs['cluster health']['findings'] | undefined =
+      stdout === '' ? undefined : JSON.parse(stdout).findings;
     return `${findings?.map(({ code }) => code)}` === `${codes}` && findings;
   });
 }
 
 /** Leaves broker 1 with a stray of the topic `gone`, and with a symbolic link to a live replica that looks like one. */
-async function makeStrays(cluster: Cluster, logDirectory) {
+async function makeStrays(cluster: Cluster, logDirectory: string) {
   for (const topic of ['gone', 'live']) {
     await milenaJson('topic', 'create', topic, '--partitions=1', '--replication-factor=2', '-b', cluster.bootstrap);
     await produceLines(cluster.bootstrap, topic, `${'x'.repeat(99)}\n`.repeat(RECORDS));
@@ -45,16 +47,16 @@ async function makeStrays(cluster: Cluster, logDirectory) {
 
 export async function run(_note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1, readyWithinMs: 2 * WAIT_MS });
-  const gateway = ['--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC')];
+  const gateway = ['--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC')];
   try {
-    const [{ path }] = await milenaJson('broker', 'log-dirs', '1', ...gateway);
+    const { path } = (await milenaJson('broker', 'log-dirs', '1', ...gateway))[0]!;
     await makeStrays(cluster, path);
-    const [{ problem }] = await untilFindings(gateway, ['STRAY_DIRECTORIES']);
+    const { problem } = (await untilFindings(gateway, ['STRAY_DIRECTORIES']))[0]!;
     expect(/^2 stray partition directories use [\d.]+ kB on broker 1\./.test(problem), problem);
     const metrics = await (await fetchFrom(cluster.monitor('broker', 1), '/metrics')).text();
     expect(/^milena_disk_stray_directories\{.*\} 2$/m.test(metrics), 'the metric does not count two directories');
-    const [stray] = await milenaJson('broker', 'strays', ...gateway);
-    expect(stray.directory.startsWith('gone-0.') && stray.sizeBytes > 99 * RECORDS, JSON.stringify(stray));
+    const stray = (await milenaJson('broker', 'strays', ...gateway))[0]!;
+    expect(stray.directory.startsWith('gone-0.') && Number(stray.sizeBytes) > 99 * RECORDS, JSON.stringify(stray));
 
     const liveFiles = readdirSync(join(path, 'live-0'));
     for (const name of ['live-0', '..', `${stray.directory}/../live-0`]) {

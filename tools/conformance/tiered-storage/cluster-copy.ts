@@ -1,9 +1,10 @@
 import { deepStrictEqual, equal, match } from 'node:assert/strict';
 import type { Note, CaseContext } from '../harness/case-context.ts';
+import type { ClusterOptions, Cluster } from '../harness/cluster.ts';
 import { label, OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
 import { administer } from '../harness/tiered-storage/restore.ts';
 import { takeColdBackup, untilStoreState } from '../harness/tiered-storage/store-operator.ts';
-import { startDirectoryStore, waitForDeletions } from '../harness/tiered-storage/test-store.ts';
+import { startDirectoryStore, waitForDeletions, type TestStore } from '../harness/tiered-storage/test-store.ts';
 import {
   appendNumbered,
   createTieredTopic,
@@ -29,16 +30,16 @@ const BACKUP_END = 3_000;
 /** So many uploads follow the backup that the original deletes the manifest which the backup refers to. */
 const ORIGINAL_END = 9_000;
 
-async function appendTiered({ cluster }, topic: string, { from, end }) {
+async function appendTiered({ cluster }: OperatedCluster, topic: string, { from, end }: { from: number; end: number }) {
   await appendNumbered(cluster, topic, { from, count: end - from });
   await untilTiered(cluster, topic);
 }
 
-async function segmentKeys(store) {
+async function segmentKeys(store: TestStore) {
   return (await store.objects('topics/')).map(({ key }) => key).filter((key) => key.endsWith('.log'));
 }
 
-async function expectRetained(store, keys) {
+async function expectRetained(store: TestStore, keys: readonly string[]) {
   const remaining = await segmentKeys(store);
   const { length } = keys.filter((key) => !remaining.includes(key));
   equal(length, 0, `the copy has deleted ${length} of the original's ${keys.length} segments`);
@@ -51,14 +52,14 @@ async function discardRecords(operated: OperatedCluster) {
   await waitForDeletions();
 }
 
-async function expectRejected({ cluster }, args: string[], reason: RegExp) {
+async function expectRejected({ cluster }: OperatedCluster, args: string[], reason: RegExp) {
   const { code, stderr } = await administer(cluster, args, { anyExit: true });
   equal(code, 1, `milena ${args.join(' ')} exited with ${code}: ${stderr}`);
   match(stderr, reason);
 }
 
 /** The copy replaces the stopped original, and continues from the end of the backup. */
-async function takeOver(copy: OperatedCluster, store) {
+async function takeOver(copy: OperatedCluster, store: TestStore) {
   const before = await segmentKeys(store);
   match(await copy.milena(['cluster', 'take-over-store', '--dry-run']), /nothing was changed/);
   await untilStoreState(copy, 'DIVERGED');
@@ -83,10 +84,10 @@ async function takeOver(copy: OperatedCluster, store) {
 
 export async function run(_note: Note, { startCluster }: CaseContext) {
   const store = startDirectoryStore();
-  const clusters = [];
-  const start = async (options) => {
+  const clusters: Cluster[] = [];
+  const start = async (options: ClusterOptions) => {
     clusters.push(await startCluster(store.clusterOptions({ controllers: 1, brokers: 1, gateways: 1, ...options })));
-    return new OperatedCluster(clusters.at(-1));
+    return new OperatedCluster(clusters.at(-1)!);
   };
   try {
     const first = await start({});

@@ -1,4 +1,4 @@
-import type { Note } from '../harness/case-context.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import * as small from './kills-under-transactions.ts';
 
 export const title =
@@ -7,5 +7,5 @@ export const { needs, clusterKinds, covers } = small;
 export const tier = 'full';
 export const timeoutMs = 1_500_000;
 
-export const run = (note: Note, context) =>
+export const run = (note: Note, context: CaseContext) =>
   small.run(note, context, { megabytes: 2_000, localMegabytes: 50, seconds: 180, storeKills: 3 });

@@ -7,6 +7,7 @@ import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import { expect, until } from '../harness/process.ts';
 import { seededRandom } from '../harness/seeded-random.ts';
+import type { S3Proxy } from '../harness/tiered-storage/s3-proxy.ts';
 import { startS3Store } from '../harness/tiered-storage/test-store.ts';
 import { createTieredTopic, MIB } from '../harness/tiered-storage/tiered-topic.ts';
 
@@ -36,9 +37,9 @@ const DEFAULT_INTERVALS = ['remote.log.manager.task.interval.ms=30000', 'remote.
  * Fails requests at random, and returns the list to which it adds their faults. Chance would rarely hit one of the few
  * PUTs of segments, so the second of those also fails, after its last byte.
  */
-function injectFaults(proxy) {
+function injectFaults(proxy: S3Proxy) {
   const random = seededRandom(1);
-  const injected = [];
+  const injected: string[] = [];
   let segmentPuts = 0;
   proxy.fault = ({ operation, path }) => {
     const isForced = operation === 'put' && /\.log(\?|$)/.test(path) && ++segmentPuts === 2;
@@ -73,14 +74,16 @@ async function uploadsOf(cluster: Cluster) {
   };
 }
 
-async function measure(note: Note, cluster: Cluster, proxy) {
+type Uploads = Awaited<ReturnType<typeof uploadsOf>>;
+
+async function measure(note: Note, cluster: Cluster, proxy: S3Proxy) {
   await createTieredTopic(cluster, topic, { configs: { 'segment.bytes': SEGMENT_MIB * MIB } });
   const injected = injectFaults(proxy);
-  const samples = [];
+  const samples: Uploads[] = [];
   const isUploaded = async () => {
     await delay(1_000);
     samples.push(await uploadsOf(cluster));
-    const { segments, lagSegments } = samples.at(-1);
+    const { segments, lagSegments } = samples.at(-1)!;
     expect(lagSegments <= LAG_SEGMENTS_MAX, `${lagSegments} segments wait for their upload, after ${segments} uploads`);
     return segments >= SEGMENTS;
   };
@@ -90,8 +93,8 @@ async function measure(note: Note, cluster: Cluster, proxy) {
   }).then(() => (performance.now() - startMs) / 1_000);
   const [seconds] = await Promise.all([producing, until(`${SEGMENTS} uploads`, timeoutMs / 2, isUploaded)]);
 
-  const { bytes, retries } = samples.at(-1);
-  const largest = (name: string) => Math.round(Math.max(...samples.map((sample) => sample[name])));
+  const { bytes, retries } = samples.at(-1)!;
+  const largest = (name: keyof Uploads) => Math.round(Math.max(...samples.map((sample) => sample[name])));
   const requests = Object.values(proxy.requests).reduce((sum, count) => sum + count);
   const ratio = proxy.receivedBytes / bytes;
   note(`produced ${Math.round((SEGMENTS * SEGMENT_MIB) / seconds)} MiB/s for ${Math.round(seconds)} s`);

@@ -30,19 +30,19 @@ const RECORDS = 700;
 const TRANSACTIONS_BEFORE_MOVE = 15;
 const isAborted = (number: number) => number % 3 === 1;
 
-async function transact(writer, number: number) {
+async function transact(writer: ReturnType<typeof startLineProducer>, number: number) {
   const outcome = await writer.send(number, RECORDS, isAborted(number) ? 'abort' : 'commit');
   expect(outcome === (isAborted(number) ? 'aborted' : 'committed'), `transaction ${number} is ${outcome}`);
 }
 
 async function partitionOf(cluster: Cluster) {
   const { topics } = await metadataOf(cluster.bootstrap, topic);
-  const [{ leader, replicas }] = topics[0].partitions;
+  const { leader, replicas } = topics[0]!.partitions[0]!;
   return { leader, replicas: replicas.map(({ id }) => id) };
 }
 
 /** The sizes of a broker's segments, oldest first. */
-function segmentSizes(cluster: Cluster, id) {
+function segmentSizes(cluster: Cluster, id: number) {
   const paths = globSync(join(cluster.data, `broker-${id}`, `${topic}-0`, '*.log'));
   return paths.sort().map((path) => statSync(path).size);
 }
@@ -50,7 +50,7 @@ function segmentSizes(cluster: Cluster, id) {
 /** Adds the fourth broker as a replica, checks what it has copied, and returns its id. */
 async function addReplica(note: Note, cluster: Cluster) {
   const { leader, replicas } = await partitionOf(cluster);
-  const added = cluster.ids('broker').find((id) => !replicas.includes(id));
+  const added = cluster.ids('broker').find((id) => !replicas.includes(id))!;
   const sizes = segmentSizes(cluster, leader);
   const tail = sizes.at(-1);
   expect(sizes.length > 8, `the leader has only ${sizes.length} segments`);
@@ -60,7 +60,7 @@ async function addReplica(note: Note, cluster: Cluster) {
       replicationFactor: 4,
       validateOnly,
     });
-  const isUploaded = async () => Number((await setReplicationFactor(true)).plan.sizeBytes) === tail;
+  const isUploaded = async () => Number((await setReplicationFactor(true)).plan!.sizeBytes) === tail;
   await until(`a plan to copy only the ${tail} bytes of the active segment`, boundMs, isUploaded);
   await setReplicationFactor(false);
   await cluster.inEveryIsr(topic, added, boundMs);
@@ -71,7 +71,7 @@ async function addReplica(note: Note, cluster: Cluster) {
 }
 
 /** Moves the leadership to a broker by putting the others into maintenance mode. */
-async function makeLeader(cluster: Cluster, id) {
+async function makeLeader(cluster: Cluster, id: number) {
   const nodeIds = cluster.ids('broker').filter((each) => each !== id);
   await gatewayCaller(cluster)('BrokerService/StartBrokerMaintenance', { nodeIds });
   await until(`broker ${id} to lead`, boundMs, async () => (await partitionOf(cluster)).leader === id);
@@ -80,7 +80,7 @@ async function makeLeader(cluster: Cluster, id) {
 async function expectCommitted(cluster: Cluster, count: number) {
   const numbers = Array.from({ length: count }, (_, number) => number).filter((number) => !isAborted(number));
   const expected = numbers.flatMap((number) => Array.from({ length: RECORDS }, (_, index) => `${number}:${index}`));
-  let keys = [];
+  let keys: string[] = [];
   // The last marker is written after the commit has returned.
   await until(`${expected.length} committed records`, boundMs, async () => {
     keys = [];

@@ -2,7 +2,8 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { expect, until } from '../harness/process.ts';
-import { startS3Store } from '../harness/tiered-storage/test-store.ts';
+import type { S3Proxy } from '../harness/tiered-storage/s3-proxy.ts';
+import { startS3Store, type S3Store } from '../harness/tiered-storage/test-store.ts';
 import {
   appendNumbered,
   createTieredTopic,
@@ -25,20 +26,20 @@ const topic = 'expiring';
 const RECORDS = 10_000;
 
 /** Makes the next two uploads of a segment fail, although the store has their objects. */
-function loseResponses(proxy) {
-  const lost = [];
+function loseResponses(proxy: S3Proxy) {
+  const lost: string[] = [];
   proxy.fault = ({ operation, path }) => {
     if (operation !== 'put' || !path.includes('.log') || lost.length === 2) return undefined;
-    lost.push(path.split('?')[0]);
+    lost.push(path.split('?')[0]!);
     return 'lost-response';
   };
   return lost;
 }
 
-const untilRemoteBytes = (store, what: string, bytesMax: number) =>
+const untilRemoteBytes = (store: S3Store, what: string, bytesMax: number) =>
   until(`the removal of ${what}`, 90_000, async () => (await remoteBytes(store)) <= bytesMax);
 
-async function removeInSteps(cluster: Cluster, store) {
+async function removeInSteps(cluster: Cluster, store: S3Store) {
   const milena = (...args: string[]) => milenaJson(...args, '-b', cluster.bootstrap);
   await createTieredTopic(cluster, topic);
   const lost = loseResponses(store.proxy);
@@ -50,14 +51,14 @@ async function removeInSteps(cluster: Cluster, store) {
   );
   await expectNumbered(cluster, topic, { from: 0, end: RECORDS });
 
-  const gateway = ['--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC')];
+  const gateway = ['--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC')];
   await milenaJson('topic', 'delete-records', topic, '--partition', '0', '--before-offset', '3500', ...gateway);
   await untilRemoteBytes(store, 'deleted records', 7.5 * MIB);
   await expectNumbered(cluster, topic, { from: 3_500, end: RECORDS });
 
   await milena('config', 'set', 'topic', topic, `retention.bytes=${3 * MIB}`);
   await untilRemoteBytes(store, 'expired segments', 4 * MIB);
-  const [[, from]] = await readAll(cluster.bootstrap, topic);
+  const [, from] = (await readAll(cluster.bootstrap, topic))[0]!;
   expect(from > 5_000 && from <= RECORDS - 3_000, `retention of 3 MiB left the offsets from ${from}`);
   await expectNumbered(cluster, topic, { from, end: RECORDS });
 

@@ -2,6 +2,7 @@ import { deepStrictEqual } from 'node:assert';
 import { join } from 'node:path';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
+import type { AdminCall } from '../harness/clients/admin-messages.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { startLineProducer } from '../harness/clients/line-producer.ts';
@@ -9,7 +10,7 @@ import type { Cluster } from '../harness/cluster.ts';
 import { python } from '../harness/prerequisites.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { CONSUMER_NAMES, readCommitted } from '../harness/tiered-storage/read-committed.ts';
-import { startS3Store } from '../harness/tiered-storage/test-store.ts';
+import { startS3Store, type S3Store } from '../harness/tiered-storage/test-store.ts';
 import { createTieredTopic, MIB, untilTiered } from '../harness/tiered-storage/tiered-topic.ts';
 
 export const title =
@@ -36,7 +37,7 @@ const linesOf = (text: string) => text.trim().split('\n');
 const kcat = async (bootstrap: string, ...args: string[]) =>
   linesOf((await runCommand('kcat', ['-b', bootstrap, ...args])).stdout);
 
-async function writeTransactions({ bootstrap }) {
+async function writeTransactions({ bootstrap }: Cluster) {
   const program = join(import.meta.dirname, '../harness/tiered-storage/transaction_writer.py');
   const writer = startLineProducer('writer', python(), [program, bootstrap, topic, 'writer', '1', '1000']);
   try {
@@ -50,13 +51,13 @@ async function writeTransactions({ bootstrap }) {
 }
 
 /** Starts a `read_committed` consumer. `done` rejects unless it has read exactly the committed records. */
-function startConsumer(name: string, { bootstrap }) {
-  const keys = [];
+function startConsumer(name: string, { bootstrap }: Cluster) {
+  const keys: string[] = [];
   const reading = readCommitted(name, { bootstrap, topic }, ({ key }) => keys.push(key));
   return { keys, done: reading.then(() => deepStrictEqual(keys, COMMITTED_KEYS)) };
 }
 
-async function lookUpByTime({ bootstrap }, call) {
+async function lookUpByTime({ bootstrap }: Cluster, call: AdminCall) {
   const lines = await kcat(
     bootstrap,
     '-C',
@@ -70,21 +71,21 @@ async function lookUpByTime({ bootstrap }, call) {
     '%o %T\n',
   );
   const rows = lines.map((line) => line.split(' ').map(Number));
-  const firstAt = (timeMs) => rows.find(([, each]) => each >= timeMs)[0];
+  const firstAt = (timeMs: number | undefined) => rows.find(([, each]) => each! >= timeMs!)![0];
   for (const [, timeMs] of rows.filter((_, index) => index % 1_000 === 0)) {
     deepStrictEqual(await kcat(bootstrap, '-Q', '-t', `${topic}:0:${timeMs}`), [
       `${topic} [0] offset ${firstAt(timeMs)}`,
     ]);
   }
-  const [, timeMs] = rows[2 * RECORDS + 500];
+  const [, timeMs] = rows[2 * RECORDS + 500]!;
   const byJava = await kafkaTool('kafka-get-offsets', bootstrap, '--topic', topic, '--time', `${timeMs}`);
   deepStrictEqual(linesOf(byJava), [`${topic}:0:${firstAt(timeMs)}`]);
-  const start = { time: new Date(timeMs).toISOString() };
+  const start = { time: new Date(timeMs!).toISOString() };
   const { records } = await call('RecordService/ListRecords', { parent: `topics/${topic}`, start, pageSize: 1 });
-  deepStrictEqual(Number(records[0].offset), firstAt(timeMs));
+  deepStrictEqual(Number(records![0]!.offset), firstAt(timeMs));
 }
 
-async function readAsShareGroup({ bootstrap }, call) {
+async function readAsShareGroup({ bootstrap }: Cluster, call: AdminCall) {
   const set = { 'share.auto.offset.reset': 'by_duration:PT1H', 'share.isolation.level': 'read_committed' };
   await call('GroupService/UpdateGroupConfigs', { name: 'groups/jobs', set });
   const format = ['print.key=true', 'print.value=false'].flatMap((each) => ['--formatter-property', each]);
@@ -96,8 +97,8 @@ async function readAsShareGroup({ bootstrap }, call) {
   );
 }
 
-async function listKeys(call, request) {
-  const keys = [];
+async function listKeys(call: AdminCall, request: { newestFirst?: boolean }) {
+  const keys: (string | undefined)[] = [];
   let pageToken = '';
   do {
     const page = await call('RecordService/ListRecords', {
@@ -106,21 +107,27 @@ async function listKeys(call, request) {
       pageToken,
       ...request,
     });
-    keys.push(...page.records.map(({ key }) => key));
-    pageToken = page.nextPageToken;
+    keys.push(...page.records!.map(({ key }) => key));
+    pageToken = page.nextPageToken!;
   } while (pageToken !== '');
   return keys;
 }
 
 /** Corrupts one segment and deletes a later one. A consumer must wait at each until the object is back. */
-async function loseObjects(cluster: Cluster, store, log) {
+async function loseObjects(cluster: Cluster, store: S3Store, log: () => string) {
   const objects = store.open();
   const { signal } = new AbortController();
-  const [corrupt, , missing] = (await store.objects('topics/')).filter(({ key }) => key.endsWith('.log'));
-  const intact = new Map();
-  for (const { key } of [corrupt, missing]) intact.set(key, (await objects.get(key, 2 * MIB, signal)).value);
+  const segments = (await store.objects('topics/')).filter(({ key }) => key.endsWith('.log'));
+  const corrupt = segments[0]!;
+  const missing = segments[2]!;
+  const intact = new Map<string, Uint8Array>();
+  for (const { key } of [corrupt, missing]) {
+    const result = await objects.get(key, 2 * MIB, signal);
+    expect(result.ok, `failed to read ${key}`);
+    intact.set(key, result.value);
+  }
   // The base offset, which the CRC of the batch does not cover.
-  await objects.put(corrupt.key, Buffer.from(intact.get(corrupt.key)).fill(1, 6, 7), { signal });
+  await objects.put(corrupt.key, Buffer.from(intact.get(corrupt.key)!).fill(1, 6, 7), { signal });
   await objects.delete([missing.key], signal);
   const consumers = CONSUMER_NAMES.map((name) => startConsumer(name, cluster));
   const repair = async () => {
@@ -131,14 +138,14 @@ async function loseObjects(cluster: Cluster, store, log) {
         Math.max(...counts) <= (key === corrupt.key ? 0 : RECORDS),
         `consumers read ${counts} records despite ${key}`,
       );
-      await objects.put(key, intact.get(key), { signal });
+      await objects.put(key, intact.get(key)!, { signal });
     }
   };
   await Promise.all([repair(), ...consumers.map(({ done }) => done)]);
 }
 
 /** One consumer, and so one fetch request, covers the tiered topic and a local one. */
-async function readLocalWhileStoreHangs({ bootstrap }, { proxy }, call) {
+async function readLocalWhileStoreHangs({ bootstrap }: Cluster, { proxy }: S3Store, call: AdminCall) {
   await call('TopicService/CreateTopic', { topic: { name: 'topics/local', partitionCount: 1, replicationFactor: 1 } });
   let hung = 0;
   proxy.fault = ({ operation, path }) => ((hung += operation === 'get' && path.includes('.log') ? 1 : 0), 'hang');
@@ -148,7 +155,7 @@ async function readLocalWhileStoreHangs({ bootstrap }, { proxy }, call) {
     await produceLines(bootstrap, 'local', 'record\n'.repeat(100));
   };
   const [topics] = await Promise.all([kcat(bootstrap, ...consume), produce()]);
-  deepStrictEqual(topics, Array(100).fill('local'));
+  deepStrictEqual(topics, Array<string>(100).fill('local'));
   proxy.heal();
 }
 

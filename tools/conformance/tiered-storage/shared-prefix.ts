@@ -1,6 +1,7 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
-import { startS3Store } from '../harness/tiered-storage/test-store.ts';
+import { startS3Store, type TestStore } from '../harness/tiered-storage/test-store.ts';
 import {
   appendNumbered,
   createTieredTopic,
@@ -20,10 +21,10 @@ const RECORDS = 3_000;
 
 export async function run(note: Note, { startCluster }: CaseContext) {
   const store = await startS3Store();
-  const clusters = [];
-  const start = async (options) => {
+  const clusters: Cluster[] = [];
+  const start = async (options: Parameters<TestStore['clusterOptions']>[0]) => {
     clusters.push(await startCluster(store.clusterOptions({ controllers: 1, brokers: 1, ...options })));
-    return clusters.at(-1);
+    return clusters.at(-1)!;
   };
   try {
     const first = await start({ set: [`remote.log.storage.s3.endpoint=${store.endpoint}`] });
@@ -34,7 +35,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     // Only the later clusters use the proxy, which counts their requests.
     const failure = await start({}).then(
       () => 'the second cluster has started',
-      ({ message }) => message,
+      ({ message }: Error) => message,
     );
     const reason = failure.split('\n').findLast((line) => line.includes(store.url()) && /another cluster/.test(line));
     expect(failure.includes('ended with code') && reason !== undefined, `no error that names the prefix: ${failure}`);

@@ -47,7 +47,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
       `remote.log.storage.s3.endpoint=${store.proxy.endpoint}`,
     ];
     staging = await startCluster(store.clusterOptions({ ...SHAPE, brokers: 1, prefix: 'staging', set }));
-    const accesses = new Set();
+    const accesses = new Set<string>();
     let copies = 0;
     store.proxy.fault = ({ operation, path }) => {
       if (path.includes('/cluster/')) accesses.add(`${operation}${/\.log(\?|$)/.test(path) ? ' of a segment' : ''}`);
@@ -63,14 +63,14 @@ export async function run(note: Note, { startCluster }: CaseContext) {
 
     const interrupted = administer(staging, ['restore'], { anyExit: true });
     await until('a copy to hang', 60_000, () => copies >= 4);
-    const [brokerId] = staging.ids('broker');
+    const brokerId = staging.ids('broker')[0]!;
     await staging.kill9('broker', brokerId);
     equal((await interrupted).code, 1);
     match((await interrupted).stderr, /run the same command again to resume it/);
     staging.restart('broker', brokerId);
     await staging.isReady('broker', brokerId, 60_000);
     const report = await restore(staging);
-    const [end] = restoredEnds(report, TOPIC);
+    const end = restoredEnds(report, TOPIC)[0]!;
     expect(end > 4_000 && end < 6_000, `the copy ends at offset ${end}`);
     note(`copied ${end} records with ${copies} requests`);
     deepStrictEqual([...accesses], ['get']);

@@ -1,6 +1,7 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import { run as runCommand, expect, until } from '../harness/process.ts';
+import type { S3Proxy, S3Fault } from '../harness/tiered-storage/s3-proxy.ts';
 import { S3_CREDENTIALS } from '../harness/tiered-storage/seaweedfs.ts';
 import { startS3Store } from '../harness/tiered-storage/test-store.ts';
 import {
@@ -32,7 +33,7 @@ async function expectLocalRead(cluster: Cluster, from: number) {
 }
 
 /** Writes during a fault. Nothing that was written may leave the disks until the fault has ended. */
-async function writeDuringFault(cluster: Cluster, proxy, { fault, from }) {
+async function writeDuringFault(cluster: Cluster, proxy: S3Proxy, { fault, from }: { fault: S3Fault; from: number }) {
   let failed = 0;
   proxy.fault = () => ((failed += 1), fault);
   await appendNumbered(cluster, topic, { from, count: RECORDS_PER_FAULT });
@@ -44,7 +45,7 @@ async function writeDuringFault(cluster: Cluster, proxy, { fault, from }) {
 }
 
 /** A restarted broker has no cache, so the consumer must wait for the store, and must not skip to the local records. */
-async function restartDuringOutage(cluster: Cluster, proxy, end: number) {
+async function restartDuringOutage(cluster: Cluster, proxy: S3Proxy, end: number) {
   proxy.fault = 'reset';
   for (const id of cluster.ids('broker')) {
     await cluster.kill9('broker', id);

@@ -1,7 +1,7 @@
-import type { ProcessRole } from '@milena/model';
-import type { Note } from '../harness/case-context.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
-import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
+import type { Span } from '../harness/tracing/jaeger.ts';
+import { expectTrace, outline, withTracedCluster, type TraceExpectations } from '../harness/tracing/traced-cluster.ts';
 
 export const title = 'Jaeger shows one trace each for the failure, start, ISR change and shutdown of a broker';
 export const needs = ['kcat', 'jaeger'];
@@ -19,30 +19,30 @@ const broker = 'broker';
 const controller = 'controller';
 const ofBroker3 = { 'milena.broker.id': '3' };
 
-const has = (spans, role: ProcessRole, pattern: RegExp) =>
+const has = (spans: readonly Span[], role: string, pattern: RegExp) =>
   spans.some((span) => span.role === role && pattern.test(span.operation));
 
 /** The expectations that all traces share. Brokers 1 and 2 run throughout. */
-function committedAndApplied(spans) {
+function committedAndApplied(spans: readonly Span[]) {
   const appliers = spans.filter(({ role, operation }) => role === broker && operation === 'apply');
   return {
-    'a root without an error': !spans[0].tags.error,
+    'a root without an error': !spans[0]!.tags.error,
     'the commit': has(spans, controller, /commit$/),
     'brokers 1 and 2 apply the change': ['1', '2'].every((id) => appliers.some(({ instance }) => instance === id)),
   };
 }
 
-const failure = (spans) => ({
+const failure = (spans: readonly Span[]) => ({
   'the cause': ['connection lost', 'missed heartbeats', 'session timeout'].includes(
-    spans[0].tags['milena.failure.cause'],
+    `${spans[0]!.tags['milena.failure.cause']}`,
   ),
   'the fencing': has(spans, controller, /^fence broker 3$/),
   'the leader changes': has(spans, controller, /^change leaders$/),
-  'the number of changed leaders': spans[0].tags['milena.partitions.leader_changed'] >= 1,
-  'one offline partition': spans[0].tags['milena.partitions.offline'] === 1,
+  'the number of changed leaders': Number(spans[0]!.tags['milena.partitions.leader_changed']) >= 1,
+  'one offline partition': spans[0]!.tags['milena.partitions.offline'] === 1,
 });
 
-const start = (spans) => ({
+const start = (spans: readonly Span[]) => ({
   RegisterBroker: [broker, controller].every((role) => has(spans, role, /^RegisterBroker$/)),
   'catching up': has(spans, broker, /^catch up/),
   'the heartbeat': has(spans, controller, /Heartbeat$/),
@@ -50,23 +50,28 @@ const start = (spans) => ({
   'the election for the offline partition': has(spans, controller, /^change leaders$/),
 });
 
-const isrChange = (spans) => ({
+const isrChange = (spans: readonly Span[]) => ({
   'the partition': spans.some(
     ({ operation, tags }) => operation === 'expand ISR' && tags['messaging.destination.name'] === topic,
   ),
   AlterPartition: [broker, controller].every((role) => has(spans, role, /^AlterPartition$/)),
 });
 
-const shutdown = (spans) => ({
+const shutdown = (spans: readonly Span[]) => ({
   'its beginning': has(spans, controller, /^shut down broker 3$/),
   'the leader changes': has(spans, controller, /^change leaders$/),
   'the fencing': has(spans, controller, /^fence broker 3$/),
 });
 
-export const run = (note: Note, { startCluster }) =>
+export const run = (note: Note, { startCluster }: CaseContext) =>
   withTracedCluster({ startCluster, controllers: 1 }, async ({ cluster, jaeger }) => {
-    async function check(role: ProcessRole, operation: string, tags, expectations) {
-      const all = (spans) => ({ ...committedAndApplied(spans), ...expectations(spans) });
+    async function check(
+      role: string,
+      operation: string,
+      tags: Record<string, string>,
+      expectations: TraceExpectations,
+    ) {
+      const all = (spans: readonly Span[]) => ({ ...committedAndApplied(spans), ...expectations(spans) });
       note(`\n${outline(await expectTrace(jaeger, { role, operation, tags }, all))}`);
     }
     const shape = (replicas: number) => ['--partitions', '3', '--replication-factor', `${replicas}`];

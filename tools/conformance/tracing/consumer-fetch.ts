@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Note } from '../harness/case-context.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
@@ -17,7 +17,7 @@ const topic = 'orders';
 const parkedMs = 3_000;
 const options = { controllers: 1, brokers: 1, set: ['tracing.consumer.fetch.enable=true'] };
 
-export const run = (note: Note, { startCluster }) =>
+export const run = (note: Note, { startCluster }: CaseContext) =>
   withTracedCluster({ startCluster, ...options }, async ({ cluster, jaeger }) => {
     const { bootstrap } = cluster;
     await milenaJson(
@@ -44,11 +44,11 @@ export const run = (note: Note, { startCluster }) =>
       operation: 'kafka Fetch',
       tags: { 'messaging.destination.name': topic },
     };
-    const spans = await expectTrace(jaeger, search, ([{ tags, durationMs }]) => ({
-      'the partition': tags['messaging.destination.partition.id'] === '0',
-      'the fetch offset': tags['messaging.kafka.offset'] === 0,
-      'the size of the records': tags['milena.bytes'] > 0,
-      'a duration without the long poll': durationMs < parkedMs / 2,
+    const spans = await expectTrace(jaeger, search, ([root]) => ({
+      'the partition': root!.tags['messaging.destination.partition.id'] === '0',
+      'the fetch offset': root!.tags['messaging.kafka.offset'] === 0,
+      'the size of the records': Number(root!.tags['milena.bytes']) > 0,
+      'a duration without the long poll': root!.durationMs < parkedMs / 2,
     }));
     note(`\n${outline(spans)}`);
     const traces = await jaeger.find('broker', 'kafka Fetch');

@@ -2,6 +2,7 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import { readPage } from '../harness/page-commands.ts';
 import { expect } from '../harness/process.ts';
+import type { Span } from '../harness/tracing/jaeger.ts';
 import { hasRaftFetch } from '../harness/tracing/raft-fetch.ts';
 import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
 
@@ -15,8 +16,8 @@ export const covers = ['libs/server/raft-driver/src/tracing/', 'docs/concepts/kr
 const search = { role: 'controller', operation: 'controller election' };
 
 /** Whether the trace has a client span with this name, and below it the server span of the same RPC on another node. */
-function hasCall(spans, name: string, isWanted = (_span) => true) {
-  const isServed = (client) =>
+function hasCall(spans: readonly Span[], name: string, isWanted = (_span: Span) => true) {
+  const isServed = (client: Span) =>
     spans.some(
       ({ parent, service, tags }) =>
         parent === client.id && service !== client.service && tags['rpc.method'] === client.tags['rpc.method'],
@@ -24,17 +25,17 @@ function hasCall(spans, name: string, isWanted = (_span) => true) {
   return spans.some(
     (span) =>
       span.operation === name &&
-      span.tags['rpc.method'].startsWith('milena.raft.v1.RaftService/') &&
-      span.tags['server.port'] > 0 &&
+      `${span.tags['rpc.method']}`.startsWith('milena.raft.v1.RaftService/') &&
+      Number(span.tags['server.port']) > 0 &&
       isWanted(span) &&
       isServed(span),
   );
 }
 
-const isGranted = ({ tags }) => tags['milena.raft.vote.granted'] === true;
+const isGranted = ({ tags }: Span) => tags['milena.raft.vote.granted'] === true;
 
 /** The expectations of every won election. `former` is the previous leader. */
-function wonElection(cluster: Cluster, spans, former) {
+function wonElection(cluster: Cluster, spans: readonly Span[], former: number) {
   const won = spans.find(({ tags }) => tags['milena.election.outcome'] === 'elected');
   const voter = cluster.ids('controller').find((id) => id !== former && `${id}` !== won?.instance);
   const has = (name: string) => spans.some(({ service, operation }) => service === won?.service && operation === name);
@@ -50,10 +51,10 @@ function wonElection(cluster: Cluster, spans, former) {
 }
 
 /** The expectations of the manual's page on KRaft, which names spans as bold code. */
-function documentedSpans(spans) {
-  const names = [...readPage('concepts/kraft.md').matchAll(/\*\*`([^`]+)`\*\*/g)].map(([, name]) => name);
+function documentedSpans(spans: readonly Span[]) {
+  const names = [...readPage('concepts/kraft.md').matchAll(/\*\*`([^`]+)`\*\*/g)].map(([, name]) => name!);
   expect(names.length > 0, 'concepts/kraft.md names no span');
-  const has = (name) => spans.some(({ operation }) => operation === name);
+  const has = (name: string) => spans.some(({ operation }) => operation === name);
   return Object.fromEntries(names.map((name) => [`the span ${name} of concepts/kraft.md`, has(name)]));
 }
 
@@ -64,7 +65,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const failover = await expectTrace(jaeger, search, (spans) => ({
       ...wonElection(cluster, spans, killed),
       ...documentedSpans(spans),
-      'the cause': spans.some(({ tags }) => /^connection to leader/.test(tags['milena.election.cause'])),
+      'the cause': spans.some(({ tags }) => /^connection to leader/.test(`${tags['milena.election.cause']}`)),
       'a pre-vote': hasCall(spans, 'PreVote'),
     }));
     note(`after kill -9:\n${outline(failover)}`);
@@ -76,7 +77,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const tags = { 'milena.election.cause': 'leader shutdown' };
     const handover = await expectTrace(jaeger, { ...search, tags }, (spans) => ({
       ...wonElection(cluster, spans, stopped),
-      'the root on the old leader': spans[0].operation === search.operation && spans[0].instance === `${stopped}`,
+      'the root on the old leader': spans[0]!.operation === search.operation && spans[0]!.instance === `${stopped}`,
       EndQuorumEpoch: hasCall(spans, 'EndQuorumEpoch'),
     }));
     note(`on a handover:\n${outline(handover)}`);

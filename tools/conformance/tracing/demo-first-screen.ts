@@ -2,6 +2,7 @@ import type { Note } from '../harness/case-context.ts';
 import { jaegerV1 } from '../harness/prerequisites.ts';
 import { capture, expect, until } from '../harness/process.ts';
 import { withDemo } from '../harness/tracing/jaeger-demo.ts';
+import type { JaegerTrace } from '../harness/tracing/jaeger.ts';
 import { firstScreen } from '../harness/tracing/screenshots.ts';
 
 export const title =
@@ -14,19 +15,20 @@ export const covers = ['tools/jaeger/', 'libs/server/raft-driver/src/tracing/'];
 const STEPS = ['PreVote', 'Vote', 'BeginQuorumEpoch', 'Fetch'];
 
 /** Kills the leader as the banner suggests, and returns the URL of the trace once brokers have fetched in it. */
-async function traceFailover(banner) {
+async function traceFailover(banner: string) {
   const url = capture(/Jaeger +(http:\S+)/, banner);
   const survivor = capture(/# controller (\d+)\n/, banner);
   const search = { service: `controller-${survivor}`, operation: 'BeginQuorumEpoch', start: `${Date.now() * 1000}` };
   process.kill(Number(capture(/kill -9 (\d+) .* the leader/, banner)), 'SIGKILL');
-  const isComplete = ({ spans, processes }) =>
+  const isComplete = ({ spans, processes }: JaegerTrace) =>
     spans.some(({ operationName }) => operationName === 'controller election') &&
     ['controller', 'broker'].every((role) =>
-      spans.some((span) => span.operationName === 'Fetch' && processes[span.processID].serviceName.startsWith(role)),
+      spans.some((span) => span.operationName === 'Fetch' && processes[span.processID]!.serviceName.startsWith(role)),
     );
   const { traceID } = await until('the trace of the election', 30_000, async () => {
     const response = await fetch(`${url}/api/traces?${new URLSearchParams(search)}`);
-    return JSON.parse(await response.text()).data?.find(isComplete);
+    const { data }: { data: JaegerTrace[] | null } = JSON.parse(await response.text());
+    return data?.find(isComplete);
   });
   return `${url}/trace/${traceID}`;
 }

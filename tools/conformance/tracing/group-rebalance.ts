@@ -1,8 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { startMember } from '../harness/clients/group-member.ts';
+import { startMember, type GroupMember } from '../harness/clients/group-member.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
+import type { Jaeger } from '../harness/tracing/jaeger.ts';
 import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
 
 export const title = 'Jaeger shows one trace for a rebalance of a classic group, and one for that of a KIP-848 group';
@@ -32,22 +33,22 @@ const protocols = {
     phases: ['wait for target assignment', 'reconcile members', 'persist assignment'],
     memberSpan: 'member reconciles',
   },
-};
+} as const;
 
 /** Waits for the trace of the rebalance that leaves the group stable with `count` members. */
-function stableWith(jaeger, protocol, count: number) {
+function stableWith(jaeger: Jaeger, protocol: keyof typeof protocols, count: number) {
   const { phases, memberSpan } = protocols[protocol];
   const tags = { 'messaging.consumer.group.name': `${protocol}-group` };
   return expectTrace(jaeger, { role: 'broker', operation, tags, withinMs: 60_000 }, (spans) => {
-    const root = spans.find((span) => span.operation === operation);
+    const root = spans.find((span) => span.operation === operation)!;
     const steps = spans.filter(({ parent }) => parent === root.id).map((span) => span.operation);
     const members = spans.filter((span) => span.operation === memberSpan);
     return {
       'the group is stable': root.tags['milena.rebalance.outcome'] === 'stable' && !root.tags.error,
       'the protocol and the epoch':
-        root.tags['milena.group.protocol'] === protocol && root.tags['milena.group.epoch'] > 0,
+        root.tags['milena.group.protocol'] === protocol && Number(root.tags['milena.group.epoch']) > 0,
       'the member count': root.tags['milena.group.members'] === count,
-      'the cause': /^(member|leader) .*joined/.test(root.tags['milena.rebalance.cause']),
+      'the cause': /^(member|leader) .*joined/.test(`${root.tags['milena.rebalance.cause']}`),
       'all phases': phases.every((phase) => steps.includes(phase)),
       'a span for each member': new Set(members.map((span) => span.tags['milena.group.member.id'])).size === count,
     };
@@ -59,20 +60,20 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     { startCluster, controllers: 1, brokers: 1, set },
     async ({ cluster: { bootstrap }, jaeger }) => {
       await milenaJson('topic', 'create', topic, '--partitions', '4', '--bootstrap-server', bootstrap);
-      const members = [];
-      async function growGroup(protocol) {
+      const members: GroupMember[] = [];
+      async function growGroup(protocol: keyof typeof protocols) {
         let spans;
         for (const count of [1, 2]) {
           members.push(startMember(protocols[protocol].client, { bootstrap, topic, group: `${protocol}-group` }));
           spans = await stableWith(jaeger, protocol, count);
         }
-        note(`a second member joins a ${protocol} group:\n${outline(spans)}`);
+        note(`a second member joins a ${protocol} group:\n${outline(spans!)}`);
       }
       try {
-        await Promise.all(Object.keys(protocols).map(growGroup));
+        await Promise.all((['classic', 'consumer'] as const).map(growGroup));
         const stableMs = Date.now();
         await delay(2_000);
-        const later = (await jaeger.find('broker', operation)).filter(([first]) => first.startMs > stableMs);
+        const later = (await jaeger.find('broker', operation)).filter(([first]) => first!.startMs > stableMs);
         expect(later.length === 0, `heartbeats of stable groups made traces:\n${later.map(outline).join('\n')}`);
       } finally {
         for (const member of members) member.kill();

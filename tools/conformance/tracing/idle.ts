@@ -1,11 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withBrowser } from '../harness/browser.ts';
-import type { Note } from '../harness/case-context.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startMember } from '../harness/clients/group-member.ts';
 import { startKazoo } from '../harness/clients/kazoo.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { consoleUrl } from '../harness/console/admin-calls.ts';
 import { expect, until } from '../harness/process.ts';
+import type { Jaeger } from '../harness/tracing/jaeger.ts';
 import { ROLES, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
 
 export const title =
@@ -26,13 +27,13 @@ const windowMs = { brief: 12_000, long: 60_000 };
 const quietMs = 2_000;
 
 /** The spans of all services that started at `sinceMs`, a wall-clock time, or later. */
-async function spansSince(jaeger, sinceMs: number) {
+async function spansSince(jaeger: Jaeger, sinceMs: number) {
   const traces = await Promise.all(ROLES.map((role) => jaeger.find(role)));
   const spans = new Map(traces.flat(2).map((span) => [span.id, span]));
   return [...spans.values()].filter(({ startMs }) => startMs >= sinceMs);
 }
 
-async function expectSilence(jaeger, durationMs: number, note: Note) {
+async function expectSilence(jaeger: Jaeger, durationMs: number, note: Note) {
   const ofSetup = await spansSince(jaeger, 0);
   expect(ofSetup.length > 0, 'Jaeger has no spans of the setup, so the nodes export nothing');
   // A cluster that never becomes quiet fails below, with a list of its spans.
@@ -48,7 +49,7 @@ async function expectSilence(jaeger, durationMs: number, note: Note) {
 }
 
 /** Runs `work` while the console's Overview page is open, and fails if the page did not poll meanwhile. */
-function withOpenConsole(cluster, work) {
+function withOpenConsole(cluster: Cluster, work: () => Promise<void>) {
   return withBrowser(async (browser) => {
     const page = await browser.newPage();
     await page.goto(consoleUrl(cluster));
@@ -60,14 +61,14 @@ function withOpenConsole(cluster, work) {
   });
 }
 
-export const run = (note: Note, { rounds }) =>
+export const run = (note: Note, { rounds }: CaseContext) =>
   withTracedCluster(
     { gateways: 1, shims: 1, registries: 1, set: ['group.initial.rebalance.delay.ms=0'] },
     async ({ cluster, jaeger }) => {
       const { bootstrap } = cluster;
       const shape = ['--partitions', '1', '--replication-factor', '3'];
       await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
-      const session = await startKazoo(cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER'));
+      const session = await startKazoo(cluster.listener('zookeeper', cluster.ids('zookeeper')[0]!, 'ZOOKEEPER'));
       const member = startMember('kcat', { bootstrap, topic, group: 'idle' });
       try {
         // The topic stays empty, because the member would commit the offset of a record seconds later.

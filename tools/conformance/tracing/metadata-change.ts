@@ -1,8 +1,9 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
+import type { Span, Jaeger } from '../harness/tracing/jaeger.ts';
 import { hasRaftFetch } from '../harness/tracing/raft-fetch.ts';
-import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
+import { expectTrace, outline, withTracedCluster, type TracedCluster } from '../harness/tracing/traced-cluster.ts';
 
 export const title = 'Jaeger shows the Fetch by which each node got a metadata change, and a restart adds no spans';
 export const needs = ['jaeger'];
@@ -12,13 +13,17 @@ export const timeoutMs = 180_000;
 export const covers = ['libs/server/raft-driver/src/tracing/', 'libs/server/raft-driver/src/delivery/apply-span.ts'];
 
 /** Creates a topic, and returns a trace other than `earlier` in which all of `nodes` fetch and apply a topic. */
-async function createTopic({ cluster, jaeger, nodes }, topic: string, earlier = []) {
+async function createTopic(
+  { cluster, jaeger, nodes }: TracedCluster & { nodes: string[] },
+  topic: string,
+  earlier: readonly Span[] = [],
+) {
   await milenaJson('topic', 'create', topic, '--partitions', '1', '--bootstrap-server', cluster.bootstrap);
   return expectTrace(jaeger, { role: 'broker', operation: 'kafka CreateTopics' }, (spans) => ({
-    'a new trace': spans[0].traceId !== earlier[0]?.traceId,
-    'the request as the first span': spans[0].operation === 'kafka CreateTopics',
+    'a new trace': spans[0]!.traceId !== earlier[0]?.traceId,
+    'the request as the first span': spans[0]!.operation === 'kafka CreateTopics',
     ...Object.fromEntries(
-      nodes.flatMap((node) => [
+      nodes.flatMap((node): [string, boolean][] => [
         [`the Fetch of ${node}`, hasRaftFetch(spans, node)],
         [`apply on ${node}`, spans.some(({ service, operation }) => service === node && operation === 'apply')],
       ]),
@@ -26,7 +31,7 @@ async function createTopic({ cluster, jaeger, nodes }, topic: string, earlier = 
   }));
 }
 
-async function checkArrows(jaeger, nodes, leader: string) {
+async function checkArrows(jaeger: Jaeger, nodes: readonly string[], leader: string) {
   const arrows = (await jaeger.dependencies()).map(({ parent, child }) => `${parent} -> ${child}`);
   for (const node of nodes) expect(arrows.includes(`${node} -> ${leader}`), `no arrow from ${node}: ${arrows}`);
 }
@@ -45,14 +50,14 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     note(`CreateTopics:\n${outline(spans)}`);
     await checkArrows(jaeger, nodes, `controller-${active}`);
 
-    const [restarted] = standbys;
+    const restarted = standbys[0]!;
     await cluster.kill9('controller', restarted);
     const killedAtMs = Date.now();
     cluster.restart('controller', restarted);
     await cluster.isReady('controller', restarted, 60_000);
     // A node exports its spans in order, so any spans of the replay arrive before those of a later change.
     await createTopic({ cluster, jaeger, nodes: [`controller-${restarted}`] }, 'second', spans);
-    const after = await jaeger.trace(spans[0].traceId);
+    const after = await jaeger.trace(spans[0]!.traceId);
     expect(
       after.every(({ startMs }) => startMs < killedAtMs),
       `the restart added spans:\n${outline(after)}`,

@@ -43,7 +43,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
         const has = (role: ProcessRole, name: string) =>
           spans.some(({ service, operation }) => service.startsWith(role) && operation === name);
         return {
-          'the request as the first span': spans[0].service.startsWith('gateway'),
+          'the request as the first span': spans[0]!.service.startsWith('gateway'),
           'a promotion of one topic without an error':
             !promotion?.tags.error && Number(promotion?.tags['milena.mirror.topic_count']) === 1,
           ...Object.fromEntries(STEPS.map((step) => [step, has('broker', step)])),

@@ -15,14 +15,14 @@ export const covers = ['tools/jaeger/'];
 
 const demo = join(root, 'tools', 'jaeger', 'demo.ts');
 
-async function expectLeader(banner) {
+async function expectLeader(banner: string) {
   const named = capture(/kill -9 \d+ +# controller (\d+), the leader/, banner);
   const at = ['--bootstrap-controller', capture(/--bootstrap-controller (\S+)/, banner)];
   const { leaderId } = await milenaJson('quorum', 'describe', ...at);
   expect(named === `${leaderId}`, `the demo names controller ${named} as the leader, but ${leaderId} leads`);
 }
 
-async function expectFailure(args, message: string) {
+async function expectFailure(args: readonly string[], message: string) {
   const { code, stderr } = await runCommand(process.execPath, [demo, ...args], { anyExit: true });
   expect(code === 1 && stderr.includes(message), `expected exit code 1 and "${message}", got ${code}: ${stderr}`);
 }

@@ -1,7 +1,8 @@
-import type { Note } from '../harness/case-context.ts';
+import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
 import { milenaJson } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
+import type { Span } from '../harness/tracing/jaeger.ts';
 import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
 
 export const title =
@@ -14,18 +15,18 @@ export const covers = ['libs/server/replica-manager/src/tracing/', 'libs/server/
 
 const topic = 'orders';
 
-function expectations(spans, brokers) {
-  const child = (parent, name: string) =>
+function expectations(spans: readonly Span[], brokers: readonly string[]) {
+  const child = (parent: Span | undefined, name: string) =>
     parent && spans.find((span) => span.parent === parent.id && span.operation === name);
   const root = spans.find(({ operation }) => operation === 'kafka Produce');
   const wait = child(root, 'wait for replication');
-  const ofFollower = (id) => {
+  const ofFollower = (id: string): [string, boolean][] => {
     const replicate = spans.find(({ parent, service }) => parent === wait?.id && service === `broker-${id}`);
     const client = child(replicate, 'Fetch');
     const server = child(client, 'Fetch');
     return [
       [`the Fetch of broker ${id}`, client?.tags['span.kind'] === 'client' && client.instance === id],
-      [`the leader serving broker ${id}`, server?.tags['span.kind'] === 'server' && server.instance === root.instance],
+      [`the leader serving broker ${id}`, server?.tags['span.kind'] === 'server' && server.instance === root!.instance],
       [
         `the transport of broker ${id}`,
         [client, server].every((span) => span?.tags['rpc.system.name'] === 'milena_framed'),
@@ -38,12 +39,12 @@ function expectations(spans, brokers) {
     'the append on the leader': child(root, 'append')?.tags['messaging.kafka.offset'] === 1,
     'the high watermark': child(wait, 'advance high watermark')?.tags['milena.high_watermark'] === 2,
     ...Object.fromEntries(brokers.filter((id) => id !== root?.instance).flatMap(ofFollower)),
-    'no span before the root': spans.every(({ startMs }) => startMs >= root?.startMs),
+    'no span before the root': spans.every(({ startMs }) => root !== undefined && startMs >= root.startMs),
     'no errors': spans.every(({ tags }) => !tags.error),
   };
 }
 
-export const run = (note: Note, { startCluster }) =>
+export const run = (note: Note, { startCluster }: CaseContext) =>
   withTracedCluster({ startCluster, controllers: 1 }, async ({ cluster, jaeger }) => {
     const at = ['--bootstrap-server', cluster.bootstrap];
     await milenaJson('topic', 'create', topic, '--partitions', '1', '--replication-factor', '3', ...at);

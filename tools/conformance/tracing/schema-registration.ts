@@ -2,7 +2,7 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
 import { expect, until } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
-import { descendsFrom } from '../harness/tracing/jaeger.ts';
+import { descendsFrom, type Span } from '../harness/tracing/jaeger.ts';
 import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
 
 export const title =
@@ -13,10 +13,10 @@ export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/server/schema-registry-server/', 'libs/server/kafka-apis/src/request-span.ts'];
 
-const expectations = (operation: string) => (spans) => {
+const expectations = (operation: string) => (spans: readonly Span[]) => {
   const root = spans.find((span) => span.operation === operation);
   const produce = spans.find((span) => span.operation === 'kafka Produce');
-  const isOfFollower = (span) => span.role === 'broker' && span.service !== produce?.service;
+  const isOfFollower = (span: Span) => span.role === 'broker' && span.service !== produce?.service;
   return {
     'the Produce request below the registration': produce !== undefined && descendsFrom(spans, produce, root),
     'the replication to the follower': spans.some(isOfFollower),
@@ -35,7 +35,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const operation = 'POST /subjects/{subject}/versions';
     note(`\n${outline(await expectTrace(jaeger, { role: 'registry', operation }, expectations(operation)))}`);
     // Not `expectTrace`: two levels deeper, the longest span name of a broker is cut off in Jaeger's name column.
-    const isComplete = (spans) => Object.values(expectations('RegisterSchema')(spans)).every(Boolean);
+    const isComplete = (spans: readonly Span[]) => Object.values(expectations('RegisterSchema')(spans)).every(Boolean);
     await until('a complete trace through the gateway', 30_000, async () =>
       (await jaeger.find('gateway', 'RegisterSchema', {})).some(isComplete),
     );

@@ -1,7 +1,7 @@
-import kafkajs from 'kafkajs';
+import kafkajs, { type Producer } from 'kafkajs';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
-import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
+import { expectTrace, outline, withTracedCluster, type TracedCluster } from '../harness/tracing/traced-cluster.ts';
 import { kafkajsSecurity } from '../harness/secured/client-security.ts';
 
 export const title = 'Jaeger shows one trace for a transaction, with its outcome and the markers on each broker';
@@ -22,15 +22,15 @@ const set = [
 const ROUNDING_MS = 0.01;
 
 /** Waits for the trace of the transaction whose transactional id is named after its outcome. */
-function traceOf({ cluster, jaeger }, outcome: string) {
+function traceOf({ cluster, jaeger }: TracedCluster, outcome: string) {
   const tags = { 'milena.transactional.id': outcome };
   const decision = outcome === 'commit' ? 'commit' : 'abort';
   return expectTrace(jaeger, { role: 'broker', operation, tags }, (spans) => {
     const named = (name: string) => spans.filter((span) => span.operation === name);
-    const [root] = named(operation);
+    const root = named(operation)[0]!;
     const markers = [...named('WriteMarkers'), ...named('append markers')];
     // The coordinator appends to its own partitions. On any other broker, the server span shows the append.
-    const hasMarkers = (id) =>
+    const hasMarkers = (id: number) =>
       markers.some(
         ({ instance, operation, tags }) =>
           instance === `${id}` &&
@@ -40,7 +40,7 @@ function traceOf({ cluster, jaeger }, outcome: string) {
     const rpcs = named('WriteMarkers');
     return {
       'the outcome': root.tags['milena.transaction.outcome'] === outcome,
-      'the producer': root.tags['milena.producer.id'] >= 0 && root.tags['milena.producer.epoch'] >= 0,
+      'the producer': Number(root.tags['milena.producer.id']) >= 0 && Number(root.tags['milena.producer.epoch']) >= 0,
       'an error only for a timeout or fencing': Boolean(root.tags.error) === ['timeout', 'fenced'].includes(outcome),
       'all writes': ['add partitions', `prepare ${decision}`, `complete ${decision}`].every(
         (name) => named(name).length > 0,
@@ -48,7 +48,7 @@ function traceOf({ cluster, jaeger }, outcome: string) {
       'markers on each broker': cluster.ids('broker').every(hasMarkers),
       'no marker before the decision is committed': markers
         .filter(({ parent }) => parent === root.id)
-        .every(({ startMs }) => startMs >= prepare?.startMs + prepare?.durationMs - ROUNDING_MS),
+        .every(({ startMs }) => prepare !== undefined && startMs >= prepare.startMs + prepare.durationMs - ROUNDING_MS),
       'both sides of the RPCs': ['client', 'server'].every((kind) =>
         rpcs.some((rpc) => rpc.tags['span.kind'] === kind),
       ),
@@ -67,7 +67,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
       logLevel: kafkajs.logLevel.NOTHING,
       retry,
     });
-    const producers = [];
+    const producers: Producer[] = [];
     async function connect(transactionalId: string, transactionTimeout = 60_000) {
       const createPartitioner = kafkajs.Partitioners.DefaultPartitioner;
       const producer = kafka.producer({

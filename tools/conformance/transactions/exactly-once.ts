@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../harness/case-context.ts';
 import { milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
 import { kafkaTool, messageCopier, table } from '../harness/clients/kafka-tools.ts';
-import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
+import { metadataOf, produceLines, readAll, type LogRow } from '../harness/clients/kcat.ts';
 import { startPipeline } from '../harness/clients/pipeline.ts';
 import { expect, until, withDetails } from '../harness/process.ts';
 
@@ -26,8 +26,8 @@ const backWithinMs = 30_000;
 const throughWithinMs = 300_000;
 
 /** Checks that the output has every input value exactly once, and no aborted record. */
-function checkOutput(output, count: number) {
-  const seen = new Map();
+function checkOutput(output: readonly LogRow[], count: number) {
+  const seen = new Map<string, string>();
   for (const [partition, offset, value] of output) {
     expect(value !== 'aborted', `${partition}@${offset} was aborted and is read`);
     expect(!seen.has(value), `record ${value} stands twice: ${seen.get(value)} and ${partition}@${offset}`);
@@ -39,7 +39,7 @@ function checkOutput(output, count: number) {
 
 async function killsUnderPipelines(cluster: Cluster, rounds: number, perRound: number) {
   const { bootstrap } = cluster;
-  const pipelines = [];
+  const pipelines: Awaited<ReturnType<typeof startPipeline>>[] = [];
   const count = rounds * perRound;
   try {
     for (const id of ['left', 'right'])
@@ -49,8 +49,8 @@ async function killsUnderPipelines(cluster: Cluster, rounds: number, perRound: n
       const written = produceLines(bootstrap, 'input', lines.join(''), { batchRecords: 50 });
       await delay(500);
       const metadata = await metadataOf(bootstrap, 'output');
-      const { leader } = metadata.topics[0].partitions[round % partitions];
-      const victim = leader < 0 ? cluster.ids('broker')[0] : leader;
+      const { leader } = metadata.topics[0]!.partitions[round % partitions]!;
+      const victim = leader < 0 ? cluster.ids('broker')[0]! : leader;
       await cluster.kill9('broker', victim);
       await written;
       cluster.restart('broker', victim);
@@ -61,7 +61,7 @@ async function killsUnderPipelines(cluster: Cluster, rounds: number, perRound: n
     });
     const counts = await Promise.all(pipelines.map((pipeline) => pipeline.stop()));
     checkOutput(await readAll(bootstrap, 'output'), count);
-    const sum = (name: string) => counts.reduce((total, each) => total + each[name], 0);
+    const sum = (name: 'committed' | 'aborted') => counts.reduce((total, each) => total + each[name], 0);
     return `librdkafka: ${count} records, ${sum('committed')} transactions, ${sum('aborted')} aborted, ${rounds} kills`;
   } catch (error) {
     throw withDetails(error, pipelines.map((pipeline) => pipeline.describe()).join('\n'));
@@ -71,11 +71,11 @@ async function killsUnderPipelines(cluster: Cluster, rounds: number, perRound: n
 }
 
 /** Kills brokers in turn, each after the previous one is back, until `isOver` or `most` kills. Returns the count. */
-async function killInTurn(cluster: Cluster, topic: string, { most, isOver }) {
+async function killInTurn(cluster: Cluster, topic: string, { most, isOver }: { most: number; isOver: () => boolean }) {
   const brokers = cluster.ids('broker');
   let kills = 0;
   while (kills < most && !isOver()) {
-    const victim = brokers[kills % brokers.length];
+    const victim = brokers[kills % brokers.length]!;
     await cluster.kill9('broker', victim);
     cluster.restart('broker', victim);
     await cluster.inEveryIsr(topic, victim, backWithinMs);
@@ -106,7 +106,7 @@ async function javaCopies(cluster: Cluster, rounds: number) {
   );
   checkOutput(await readAll(bootstrap, 'copy'), records.length);
   // The sticky partitioner may leave a partition empty, and its copier then commits nothing.
-  const [[usedPartition]] = records;
+  const [usedPartition] = records[0]!;
   const describe = ['describe', '--transactional-id', `java-${usedPartition}`];
   const described = await kafkaTool('kafka-transactions', bootstrap, ...describe);
   expect(described.includes('CompleteCommit'), `kafka-transactions describes ${described}`);
@@ -117,8 +117,8 @@ async function javaCopies(cluster: Cluster, rounds: number) {
 }
 
 export async function run(note: Note, { rounds: requestedRounds }: { rounds?: number } = {}) {
-  const [rounds, records] =
-    requestedRounds === undefined ? [2, recordsPerRound] : [requestedRounds, recordsPerLongRound];
+  const rounds = requestedRounds ?? 2;
+  const records = requestedRounds === undefined ? recordsPerRound : recordsPerLongRound;
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000'] });
   try {
     const address = ['--bootstrap-server', cluster.bootstrap];

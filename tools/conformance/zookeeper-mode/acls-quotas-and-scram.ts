@@ -1,8 +1,16 @@
+import type { Writable } from 'node:stream';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { kafka3ClassPath } from '../harness/prerequisites.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
-import { startZookeeperMode } from '../harness/zookeeper-mode.ts';
+import { startZookeeperMode, type ZookeeperModeCluster } from '../harness/zookeeper-mode.ts';
+
+interface Attempt {
+  user: string;
+  topic: string;
+  password?: string;
+  clientId?: string;
+}
 
 export const title =
   'ZooKeeper mode enforces ACLs, quotas and SCRAM users after a failover and a restart, in the znodes of Kafka 3.9';
@@ -24,13 +32,13 @@ async function kafka3Tool(mainClass: string, ...args: string[]) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafka3ClassPath(), mainClass];
   return (await runCommand('java', [...java, ...args], { timeoutMs: 90_000 })).stdout;
 }
-const kafka3Acls = ({ address }, ...args: string[]) =>
+const kafka3Acls = ({ address }: ZookeeperModeCluster, ...args: string[]) =>
   kafka3Tool('kafka.admin.AclCommand', '--authorizer-properties', `zookeeper.connect=${address}`, ...args);
-const kafka3Configs = ({ address }, ...args: string[]) =>
+const kafka3Configs = ({ address }: ZookeeperModeCluster, ...args: string[]) =>
   kafka3Tool('kafka.admin.ConfigCommand', '--zookeeper', address, ...args);
 
 /** Produces one record of 50 kB. Returns what kcat printed, after `ok` or `failed`. */
-function produce(cluster, { user, topic, password = `${user}-secret`, clientId = 'fast' }) {
+function produce(cluster: Cluster, { user, topic, password = `${user}-secret`, clientId = 'fast' }: Attempt) {
   const servers = cluster.ids('broker').map((id) => cluster.listener('broker', id, 'SASL_PLAINTEXT'));
   const settings = Object.entries({
     'security.protocol': 'SASL_PLAINTEXT',
@@ -40,15 +48,15 @@ function produce(cluster, { user, topic, password = `${user}-secret`, clientId =
     'client.id': clientId,
     'message.timeout.ms': 5_000,
   }).flatMap(([key, value]) => ['-X', `${key}=${value}`]);
-  const input = (stdin) => stdin.end('x'.repeat(50_000));
+  const input = (stdin: Writable) => stdin.end('x'.repeat(50_000));
   return runCommand('kcat', ['-b', servers.join(), '-P', '-t', topic, ...settings], { input, timeoutMs: 30_000 }).then(
     ({ stderr }) => `ok ${stderr}`,
-    ({ message }) => `failed ${message}`,
+    ({ message }: Error) => `failed ${message}`,
   );
 }
 
-async function checkEnforced(cluster, user: string) {
-  const attempt = (options) => produce(cluster, { user, topic: 'app-events', ...options });
+async function checkEnforced(cluster: Cluster, user: string) {
+  const attempt = (options: Partial<Attempt>) => produce(cluster, { user, topic: 'app-events', ...options });
   await until(`${user} to produce`, 60_000, async () => (await attempt({})).startsWith('ok'));
   for (const topic of ['app-secret', 'other']) {
     const outcome = await attempt({ topic });
@@ -60,7 +68,7 @@ async function checkEnforced(cluster, user: string) {
   await until(`${user} to be throttled`, 30_000, isThrottled);
 }
 
-async function createAlice({ bootstrap }) {
+async function createAlice({ bootstrap }: Cluster) {
   const topics = ['app-events', 'app-secret', 'other'];
   const options = ['--partitions', '1', '--replication-factor', '2', '--bootstrap-server', bootstrap];
   for (const topic of topics) await milenaJson('topic', 'create', topic, ...options);
@@ -75,7 +83,7 @@ async function createAlice({ bootstrap }) {
 }
 
 /** Kafka's tools read what Milena wrote, and add the user bob, whom the next controller loads. */
-async function exchangeWithKafka(cluster) {
+async function exchangeWithKafka(cluster: ZookeeperModeCluster) {
   const bob = ['--allow-principal', 'User:bob', '--operation', 'Write', '--topic', 'app-events'];
   const [acls, user] = await Promise.all([
     kafka3Acls(cluster, '--list'),

@@ -6,6 +6,7 @@ import { zkCli } from '../harness/clients/zkcli.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { killsUnderLoad } from '../harness/kills-under-load.ts';
 import { expect, until } from '../harness/process.ts';
+import { ZookeeperModeCluster } from '../harness/zookeeper-mode.ts';
 
 export const title =
   'kill -9 of brokers and controllers in ZooKeeper mode: no record is lost, and each controller has one successor';
@@ -23,7 +24,7 @@ const topic = 'events';
 const lines = ['a', 'b', 'c'];
 
 /** Apache Kafka's own tools make, extend and delete a topic; ZooKeeper shows it as Kafka 3.x would. */
-async function checkTopics({ bootstrap, address }) {
+async function checkTopics({ bootstrap, address }: ZookeeperModeCluster) {
   const topics = (...args: string[]) => kafkaTool('kafka-topics', bootstrap, ...args);
   await topics('--create', '--topic', topic, '--partitions', '2', '--replication-factor', '3');
   await produceLines(bootstrap, topic, (input) => input.end(lines.join('\n')));
@@ -67,6 +68,7 @@ async function checkSleeper(cluster: Cluster) {
 export async function run(note: Note, { startCluster, rounds = 4 }: CaseContext) {
   const cluster = await startCluster();
   try {
+    expect(cluster instanceof ZookeeperModeCluster, 'the case needs a cluster in ZooKeeper mode');
     await checkTopics(cluster);
     note(`a controller slept: ${await checkSleeper(cluster)}`);
     await killsUnderLoad(cluster, rounds, note);

@@ -1,6 +1,6 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { runGrpcurl } from '../harness/clients/admin-callers.ts';
-import { descendsFrom, startJaeger } from '../harness/tracing/jaeger.ts';
+import { descendsFrom, startJaeger, type Span } from '../harness/tracing/jaeger.ts';
 import { expectTrace, exportTo, outline } from '../harness/tracing/traced-cluster.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
@@ -36,25 +36,25 @@ async function checkReflection(cluster: Cluster) {
 }
 
 /** What the trace of a failover must show, as descriptions and whether each holds. */
-function expectationsOf(spans, successor: number, others: number[]) {
+function expectationsOf(spans: readonly Span[], successor: number, others: number[]) {
   const of = (id: number, pattern: RegExp) =>
     spans.filter(({ instance, operation }) => instance === `${id}` && pattern.test(operation));
   const [first] = of(successor, new RegExp(`^${root}$`));
   const [elections] = of(successor, /^elect partition leaders$/);
-  const endMs = ({ startMs, durationMs }) => startMs + durationMs;
+  const endMs = ({ startMs, durationMs }: Span) => startMs + durationMs;
   /** The server spans of `method` on a broker, below a client span of the controller. */
-  const pushes = (method: string, id) =>
+  const pushes = (method: string, id: number) =>
     of(id, new RegExp(`^${method}$`)).filter(
       ({ parent, tags }) =>
         tags['rpc.method'] === `${service}/${method}` &&
         tags['span.kind'] === 'server' &&
         of(successor, new RegExp(`^${method}$`)).some((client) => client.id === parent),
     );
-  const ofBroker = (id) => [
+  const ofBroker = (id: number): [string, boolean][] => [
     [`UpdateMetadata to broker ${id}`, pushes('UpdateMetadata', id).length > 0],
     [
       `LeaderAndIsr with the new leaders to broker ${id}`,
-      pushes('LeaderAndIsr', id).some((push) => descendsFrom(spans, push, elections)),
+      pushes('LeaderAndIsr', id).some((push) => descendsFrom(spans, push, elections!)),
     ],
     [`broker ${id} applies the change`, of(id, /apply/).length > 0],
   ];
@@ -69,7 +69,7 @@ function expectationsOf(spans, successor: number, others: number[]) {
 }
 
 /** Kills the controller, which leads partitions too, and looks for the trace of its successor. */
-async function checkTrace(cluster: Cluster, jaeger, note: Note) {
+async function checkTrace(cluster: Cluster, jaeger: Awaited<ReturnType<typeof startJaeger>>, note: Note) {
   const at = ['--bootstrap-server', cluster.bootstrap];
   await milenaJson('topic', 'create', 'led', '--partitions', '6', '--replication-factor', '3', ...at);
   const killed = await cluster.killController();

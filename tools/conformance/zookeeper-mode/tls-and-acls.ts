@@ -3,10 +3,10 @@ import { startApacheZookeeper } from '../harness/apache-zookeeper.ts';
 import type { Note } from '../harness/case-context.ts';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
 import { zkCli } from '../harness/clients/zkcli.ts';
-import { milenaJson, root } from '../harness/cluster.ts';
+import { milenaJson, root, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
-import { readProperties, reservePort, writeProperties } from '../harness/properties.ts';
-import { startZookeeperMode } from '../harness/zookeeper-mode.ts';
+import { readProperties, reservePort, writeProperties, type Properties } from '../harness/properties.ts';
+import { startZookeeperMode, type ZookeeperModeCluster } from '../harness/zookeeper-mode.ts';
 
 export const title =
   'brokers get their ids from Apache ZooKeeper over TLS, and ACLs protect their znodes from other clients';
@@ -19,7 +19,7 @@ export const covers = ['libs/server/zookeeper-driver/', 'libs/adapter/packet-soc
 const pem = join(root, 'libs', 'adapter', 'packet-sockets', 'testdata', 'localhost.pem');
 
 /** Apache ZooKeeper with mutual TLS on `securePort`, and no authentication on its other port. */
-const startSecured = (securePort) => () =>
+const startSecured = (securePort: number) => () =>
   startApacheZookeeper({
     set: {
       secureClientPort: `${securePort}`,
@@ -31,7 +31,7 @@ const startSecured = (securePort) => () =>
     },
   });
 
-const settings = (connect: string) => ({
+const settings = (connect: string): Properties => ({
   'zookeeper.connect': connect,
   'zookeeper.ssl.client.enable': 'true',
   'zookeeper.clientCnxnSocket': 'org.apache.zookeeper.ClientCnxnSocketNetty',
@@ -41,14 +41,14 @@ const settings = (connect: string) => ({
   'broker.id': '-1',
 });
 
-const idsOf = async ({ bootstrap }) =>
+const idsOf = async ({ bootstrap }: Cluster) =>
   (await metadataOf(bootstrap)).brokers
     .map(({ id }) => id)
     .sort()
     .join();
 
 /** Checks what a client without a certificate may do. */
-async function checkUnauthenticated({ address }) {
+async function checkUnauthenticated({ address }: ZookeeperModeCluster) {
   const outputOf = async (...command: string[]) => (await zkCli(address, ...command)).text;
   const read = await outputOf('get', '/controller');
   expect(/"brokerid":100[12]/.test(read), `unauthenticated read of /controller: ${read}`);
@@ -66,12 +66,12 @@ async function checkUnauthenticated({ address }) {
 }
 
 /** Starts broker 1 with another `zookeeper.connect`. It must exit with an error that matches `expected`. */
-async function checkRejected(cluster, connect: string, expected: RegExp) {
+async function checkRejected(cluster: ZookeeperModeCluster, connect: string, expected: RegExp) {
   const { argv, cwd } = cluster.process('broker', 1);
-  const config = argv[argv.indexOf('--config') + 1];
+  const config = argv[argv.indexOf('--config') + 1]!;
   writeProperties(config, { ...readProperties(config), 'zookeeper.connect': connect });
-  const { code, stderr } = await runCommand(argv[0], argv.slice(1), { cwd, anyExit: true });
-  const line = stderr.trim().split('\n').at(-1);
+  const { code, stderr } = await runCommand(argv[0]!, argv.slice(1), { cwd, anyExit: true });
+  const line = stderr.trim().split('\n').at(-1)!;
   expect(code === 1 && expected.test(line), `${code}: ${line}`);
 }
 
@@ -79,7 +79,7 @@ async function checkRejected(cluster, connect: string, expected: RegExp) {
  * A broker rejects a log directory of another cluster, as Kafka does. If that cluster has been migrated to KRaft, the
  * broker fails for that reason, because it reads /migration before it looks at its log directories.
  */
-async function checkOtherCluster(cluster, connect: string) {
+async function checkOtherCluster(cluster: ZookeeperModeCluster, connect: string) {
   await checkRejected(cluster, `${connect}/other`, /belongs to cluster \S+, but this node is configured for cluster/);
   const progress = { kraft_controller_epoch: 1, kraft_metadata_offset: 9, kraft_metadata_epoch: 1 };
   const migration = JSON.stringify({ kraft_controller_id: 3000, ...progress, migration_id: 'a', finalized: true });

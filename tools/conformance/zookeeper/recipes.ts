@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../harness/case-context.ts';
 import { startCluster, type Cluster } from '../harness/cluster.ts';
-import { startCuratorRecipes, startKazooRecipes } from '../harness/clients/zookeeper-recipes.ts';
+import { startCuratorRecipes, startKazooRecipes, type RecipeReport } from '../harness/clients/zookeeper-recipes.ts';
 import { expect } from '../harness/process.ts';
 
 export const title =
@@ -26,7 +26,7 @@ async function tearAt(cluster: Cluster, minutes: number) {
   while (performance.now() < endsAt) {
     const isController = kills % 2 === 1;
     const role = isController ? 'controller' : 'zookeeper';
-    const id = isController ? await cluster.activeController() : shims[(kills / 2) % shims.length];
+    const id = isController ? await cluster.activeController() : shims[(kills / 2) % shims.length]!;
     await cluster.kill9(role, id);
     await delay(awayMs);
     cluster.restart(role, id);
@@ -36,10 +36,10 @@ async function tearAt(cluster: Cluster, minutes: number) {
   return kills;
 }
 
-function checkOutcome(name: string, { done, complaints, longestMs }, note: Note) {
+function checkOutcome(name: string, { done, complaints, longestMs }: RecipeReport, note: Note) {
   expect(complaints.length === 0, `${name}: ${complaints.join(', ')}`);
   for (const [recipe, times] of Object.entries(done)) {
-    expect(longestMs[recipe] < stepWithinMs, `${name}: a client waited ${longestMs[recipe]} ms in ${recipe}`);
+    expect(longestMs[recipe]! < stepWithinMs, `${name}: a client waited ${longestMs[recipe]} ms in ${recipe}`);
     note(`${name}: ${recipe} ${times} times, the slowest took ${longestMs[recipe]} ms`);
   }
 }
@@ -51,7 +51,7 @@ export async function run(note: Note, { rounds: minutes = 1 } = {}) {
   try {
     note(`${await tearAt(cluster, minutes)} processes killed and started again`);
     const outcomes = await Promise.all(
-      Object.entries(programs).map(async ([name, program]) => [name, await program.finish()]),
+      Object.entries(programs).map(async ([name, program]) => [name, await program.finish()] as const),
     );
     for (const [name, outcome] of outcomes) checkOutcome(name, outcome, note);
   } finally {

@@ -1,7 +1,7 @@
 import type { Note } from '../harness/case-context.ts';
 import { startCluster, type Cluster } from '../harness/cluster.ts';
-import { startKazoo } from '../harness/clients/kazoo.ts';
-import { fourLetters, startZkCli, zkCli } from '../harness/clients/zkcli.ts';
+import { startKazoo, type KazooSession } from '../harness/clients/kazoo.ts';
+import { fourLetters, startZkCli, zkCli, type ZkCliSession } from '../harness/clients/zkcli.ts';
 import { untilFastFencingAllowed } from '../harness/hung-brokers.ts';
 import { expect, until } from '../harness/process.ts';
 
@@ -23,7 +23,7 @@ const listed = /\[[\d, ]*\]/;
 
 const shims = (cluster: Cluster) =>
   cluster.ids('zookeeper').map((id) => cluster.listener('zookeeper', id, 'ZOOKEEPER'));
-const count = (list, wanted: string) => list.filter((each) => each === wanted).length;
+const count = (list: readonly string[], wanted: string) => list.filter((each) => each === wanted).length;
 
 async function brokersSeen(cluster: Cluster) {
   for (const shim of shims(cluster)) {
@@ -33,7 +33,7 @@ async function brokersSeen(cluster: Cluster) {
 }
 
 /** Watches of all sessions fire once when broker 3 dies and once when it is back. */
-async function killAndReturn(cluster: Cluster, kazoos, cli, note: Note) {
+async function killAndReturn(cluster: Cluster, kazoos: readonly KazooSession[], cli: ZkCliSession, note: Note) {
   const arm = async () => {
     for (const session of kazoos) await session.result('children', ids, { watch: true });
     await cli.command(`ls -w ${ids}`, listed);
@@ -69,21 +69,21 @@ async function killAndReturn(cluster: Cluster, kazoos, cli, note: Note) {
   await exactly(2, [1, 2, 3]);
 }
 
-async function controllerSeen(sessions) {
-  const views = [];
+async function controllerSeen(sessions: readonly KazooSession[]) {
+  const views: { id: number; epoch: number }[] = [];
   for (const session of sessions) {
     await session.result('sync', '/controller');
-    const { brokerid } = JSON.parse(await session.result('get', '/controller'));
+    const { brokerid }: { brokerid: number } = JSON.parse(await session.result('get', '/controller'));
     views.push({ id: brokerid, epoch: Number(await session.result('get', '/controller_epoch')) });
   }
   expect(
-    views.every(({ id, epoch }) => id === views[0].id && epoch === views[0].epoch),
+    views.every(({ id, epoch }) => id === views[0]!.id && epoch === views[0]!.epoch),
     `the shims disagree on the controller: ${JSON.stringify(views)}`,
   );
-  return views[0];
+  return views[0]!;
 }
 
-async function controllerFailover(cluster: Cluster, kazoos, cli, note: Note) {
+async function controllerFailover(cluster: Cluster, kazoos: readonly KazooSession[], cli: ZkCliSession, note: Note) {
   const before = await controllerSeen(kazoos);
   const active = await cluster.activeController();
   expect(before.id === active, `/controller says ${before.id}, the quorum is led by ${active}`);
@@ -91,11 +91,11 @@ async function controllerFailover(cluster: Cluster, kazoos, cli, note: Note) {
     (await cli.command('get /controller', /"brokerid":(\d+)/))[1] === `${active}`,
     'zkCli get /controller differs',
   );
-  await kazoos[0].result('get', '/controller', { watch: true });
-  const events = kazoos[0].events.length;
+  await kazoos[0]!.result('get', '/controller', { watch: true });
+  const events = kazoos[0]!.events.length;
   const killed = performance.now();
   await cluster.kill9('controller', active);
-  await until('/controller to change', fenceWithinMs, () => kazoos[0].events.length > events);
+  await until('/controller to change', fenceWithinMs, () => kazoos[0]!.events.length > events);
   note(`/controller changed ${Math.round(performance.now() - killed)} ms after kill -9 of the active controller`);
   const successor = await until('both shims to show the successor', fenceWithinMs, async () => {
     const now = await controllerSeen(kazoos).catch(() => undefined);
@@ -111,7 +111,7 @@ async function controllerFailover(cluster: Cluster, kazoos, cli, note: Note) {
 }
 
 /** The client addresses that a shim lists in `stat`. */
-async function clientsOf(shim) {
+async function clientsOf(shim: string) {
   const response = await fourLetters(shim, 'stat');
   return [...response.matchAll(/^ *\/(\S+?)\[/gm)].map(([, client]) => client);
 }
@@ -125,7 +125,8 @@ async function zkCliSomewhere(cluster: Cluster) {
   const at = await until('a shim to list a client that stays', 5_000, async () => {
     const first = await Promise.all(addresses.map(clientsOf));
     const second = await Promise.all(addresses.map(clientsOf));
-    const stays = (each) => second[each].some((client) => first[each].includes(client) && !before.has(client));
+    const stays = (each: number) =>
+      second[each]!.some((client) => first[each]!.includes(client) && !before.has(client));
     return [0, 1].find(stays);
   });
   return { cli, at };
@@ -134,7 +135,7 @@ async function zkCliSomewhere(cluster: Cluster) {
 /** The shim a client is on dies together with a broker: the client moves, and sees that broker's death exactly once. */
 async function shimDies(cluster: Cluster, note: Note) {
   const { cli, at } = await zkCliSomewhere(cluster);
-  const victim = cluster.ids('zookeeper')[at];
+  const victim = cluster.ids('zookeeper')[at]!;
   const addresses = shims(cluster);
   const kazoo = await startKazoo([addresses[at], addresses[1 - at]].join(','));
   try {
@@ -170,26 +171,26 @@ async function shimDies(cluster: Cluster, note: Note) {
 }
 
 /** Checks on every shim that Kafka's znodes are read-only and all others are writable. */
-async function writes(cluster: Cluster, kazoos) {
+async function writes(cluster: Cluster, kazoos: readonly KazooSession[]) {
   const denied = [
     ['create', '/brokers/ids/9'],
     ['set', '/controller'],
     ['delete', '/brokers/ids/1'],
-  ];
+  ] as const;
   for (const [op, path] of denied) {
-    const { error } = await kazoos[0].request(op, path);
+    const { error } = await kazoos[0]!.request(op, path);
     expect(error === 'NoAuthError', `kazoo ${op} ${path} returned ${error}`);
   }
   const [one, other] = shims(cluster);
-  const { code, text } = await zkCli(one, 'create', '/mine', 'x');
+  const { code, text } = await zkCli(one!, 'create', '/mine', 'x');
   expect(code === 0 && /Created \/mine/.test(text), `zkCli create returned (exit ${code}):\n${text}`);
-  await kazoos[1].result('sync', '/mine');
-  expect((await kazoos[1].result('get', '/mine')) === 'x', 'the other shim does not have what was created');
-  await kazoos[1].result('delete', '/mine');
-  const gone = await zkCli(one, 'create', '-e', '/fleeting', 'x');
+  await kazoos[1]!.result('sync', '/mine');
+  expect((await kazoos[1]!.result('get', '/mine')) === 'x', 'the other shim does not have what was created');
+  await kazoos[1]!.result('delete', '/mine');
+  const gone = await zkCli(one!, 'create', '-e', '/fleeting', 'x');
   expect(gone.code === 0, `zkCli create -e returned (exit ${gone.code}):\n${gone.text}`);
   await until('an ephemeral znode to go with its session', 15_000, async () => {
-    const { text: left } = await zkCli(other, 'ls', '/');
+    const { text: left } = await zkCli(other!, 'ls', '/');
     return !left.includes('fleeting');
   });
 }
@@ -215,19 +216,19 @@ async function fourLetterWords(cluster: Cluster) {
 }
 
 /** Every znode with its data and every field of its stat. */
-async function tree(session, path = '/', into = new Map()) {
+async function tree(session: KazooSession, path = '/', into = new Map<string, string>()) {
   const data = await session.request('get', path);
   const { result: children, stat } = await session.request('children', path);
   into.set(path, JSON.stringify({ data: data.result, stat }));
-  for (const child of children) await tree(session, `${path === '/' ? '' : path}/${child}`, into);
+  for (const child of children!) await tree(session, `${path === '/' ? '' : path}/${child}`, into);
   return into;
 }
 
 /** Both shims show the same tree: same data, zxids, versions, times. */
-async function shimsAgree(kazoos, note: Note) {
+async function shimsAgree(kazoos: readonly KazooSession[], note: Note) {
   const differences = await until('both shims to show the same tree', 10_000, async () => {
-    const one = await tree(kazoos[0]);
-    const other = await tree(kazoos[1]);
+    const one = await tree(kazoos[0]!);
+    const other = await tree(kazoos[1]!);
     const paths = new Set([...one.keys(), ...other.keys()]);
     const unequal = [...paths].filter((path) => one.get(path) !== other.get(path));
     return unequal.length === 0 ? { size: paths.size } : undefined;
@@ -240,12 +241,12 @@ export async function run(note: Note) {
     shims: 2,
     set: [`broker.session.timeout.ms=${sessionTimeoutMs}`, 'zookeeper.4lw.commands.whitelist=*'],
   });
-  const open = [];
-  const opened = (session) => (open.push(session), session);
+  const open: { kill: () => unknown }[] = [];
+  const opened = <Session extends { kill: () => unknown }>(session: Session) => (open.push(session), session);
   try {
     const kazoos = [];
     for (const shim of shims(cluster)) kazoos.push(opened(await startKazoo(shim)));
-    const cli = opened(await startZkCli(shims(cluster)[0]));
+    const cli = opened(await startZkCli(shims(cluster)[0]!));
     await brokersSeen(cluster);
     await killAndReturn(cluster, kazoos, cli, note);
     await controllerFailover(cluster, kazoos, cli, note);

@@ -1,5 +1,5 @@
 // Replicas are on different machines, a killed machine is replaced in time, and no broker outlives its supervisor.
-import type { History } from '../history.ts';
+import type { History, Entry } from '../history.ts';
 import { findingOf } from './finding.ts';
 
 const REPLICATION_FACTOR = 3;
@@ -10,13 +10,15 @@ const ACKS_1_FAILOVER_MS_MAX = 9_000 + FAILOVER_MS_MAX;
 const ORPHAN_MS_MAX = 1_000;
 
 /** While a replica moves within its machine, the partition has a fourth replica, and still spans three machines. */
-const sharesMachine = ({ replicas }) => new Set(replicas.map(({ machine }) => machine)).size < REPLICATION_FACTOR;
-const isSlow = ({ ms, hasAcks1 }) => ms > (hasAcks1 ? ACKS_1_FAILOVER_MS_MAX : FAILOVER_MS_MAX);
+const sharesMachine = ({ replicas }: Entry<'assignment'>) =>
+  new Set(replicas.map(({ machine }) => machine)).size < REPLICATION_FACTOR;
+const isSlow = ({ ms, hasAcks1 }: Entry<'failover'>) => ms > (hasAcks1 ? ACKS_1_FAILOVER_MS_MAX : FAILOVER_MS_MAX);
 /** Only a supervisor that is killed cannot wait for its brokers. */
-const hasOutlived = ({ ms, wasKilled }) => !wasKilled || ms > ORPHAN_MS_MAX;
+const hasOutlived = ({ ms, wasKilled }: Entry<'orphans'>) => !wasKilled || ms > ORPHAN_MS_MAX;
 
 export function checkMachines(history: History) {
-  const longest = (entries) => (entries.length === 0 ? '-' : `${Math.max(...entries.map(({ ms }) => ms))} ms`);
+  const longest = (entries: { ms: number }[]) =>
+    entries.length === 0 ? '-' : `${Math.max(...entries.map(({ ms }) => ms))} ms`;
   const failovers = history.of('failover');
   return {
     figures: {

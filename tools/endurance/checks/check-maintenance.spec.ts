@@ -5,11 +5,14 @@ import { COMPACTED_TOPIC, LARGE_TOPIC } from '../clients/workload.ts';
 import { History } from '../history.ts';
 import { checkMaintenance } from './check-maintenance.ts';
 
+const record = { client: 'c', at: 0, partition: 0, offset: 0, producer: 'p', sequence: 0, sentAt: 0 };
+
 function findings({ minutes = 10, logStart = 5, survivors = 1, snapshotOffset = 700 }) {
   const history = new History(() => {});
-  for (const at of [0, minutes * 60_000]) history.add({ type: 'ack', topic: COMPACTED_TOPIC, at });
-  for (let count = 0; count < survivors; count += 1) history.add({ type: 'read', topic: COMPACTED_TOPIC });
-  history.add({ type: 'log-start', topic: LARGE_TOPIC, offset: logStart });
+  for (const at of [0, minutes * 60_000]) history.add({ ...record, type: 'ack', bytes: 1, topic: COMPACTED_TOPIC, at });
+  for (let count = 0; count < survivors; count += 1)
+    history.add({ ...record, type: 'read', group: 'audit', topic: COMPACTED_TOPIC });
+  history.add({ ...record, type: 'log-start', topic: LARGE_TOPIC, offset: logStart });
   const logDirectory = mkdtempSync(join(tmpdir(), 'milena-maintenance-'));
   try {
     const metadata = join(logDirectory, '__cluster_metadata-0');

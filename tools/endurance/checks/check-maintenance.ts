@@ -11,9 +11,9 @@ const SNAPSHOT_AFTER_BOOTSTRAP = /^0*[1-9]\d*-\d+\.checkpoint$/;
 /** Call it after the audit. */
 export function checkMaintenance(controllers: { name: string; logDirectory: string }[], history: History) {
   const acks = history.of('ack');
-  if (acks.at(-1).at - acks[0].at < RUN_MS_MIN) return [];
-  const isCompacted = ({ topic }) => topic === COMPACTED_TOPIC;
-  const hasSnapshot = ({ logDirectory }) =>
+  if (acks.at(-1)!.at - acks[0]!.at < RUN_MS_MIN) return [];
+  const isCompacted = ({ topic }: { topic: string }) => topic === COMPACTED_TOPIC;
+  const hasSnapshot = ({ logDirectory }: { logDirectory: string }) =>
     readdirSync(join(logDirectory, '__cluster_metadata-0')).some((name) => SNAPSHOT_AFTER_BOOTSTRAP.test(name));
   const problems = [];
   if (!history.of('log-start').some(({ topic, offset }) => topic === LARGE_TOPIC && offset > 0))

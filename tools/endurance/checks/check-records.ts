@@ -1,16 +1,19 @@
 // No acknowledged record is lost, duplicated or reordered, and no aborted record is read.
 import { ACKS_1_TOPIC, CLIENTS, COMPACTED_TOPIC, ORDERS_TOPIC } from '../clients/workload.ts';
-import { partitionOf, type History } from '../history.ts';
+import { partitionOf, type History, type Entry } from '../history.ts';
 import type { Period } from '../run-step.ts';
 import { findingOf } from './finding.ts';
 
 /** A fault also loses the records that were acknowledged just before it, and that no follower had fetched yet. */
 const REPLICATION_LAG_MS = 2_000;
 
-const recordOf = ({ producer, sequence }) => `${producer}/${sequence}`;
-const describe = (entry) => `${recordOf(entry)} at offset ${entry.offset} of ${partitionOf(entry)}`;
+/** A record, as its producer or a consumer saw it. */
+type Seen = Entry<'ack' | 'read'>;
+
+const recordOf = ({ producer, sequence }: { producer?: string; sequence?: number }) => `${producer}/${sequence}`;
+const describe = (entry: Seen) => `${recordOf(entry)} at offset ${entry.offset} of ${partitionOf(entry)}`;
 /** Returns the last entry of each record. */
-const distinct = (entries) => [
+const distinct = (entries: Seen[]) => [
   ...new Map(entries.map((entry) => [`${entry.topic} ${recordOf(entry)}`, entry])).values(),
 ];
 
@@ -18,12 +21,13 @@ const distinct = (entries) => [
  * Compares what clients saw of one partition with its final log. That log is the audit's reads, and below the log start
  * offset, where retention has deleted the evidence, the last record that was seen at each offset.
  */
-function checkPartition(seen, logStart) {
-  const log = new Map();
-  for (const entry of seen) if (entry.offset < logStart || entry.group === 'audit') log.set(entry.offset, entry);
+function checkPartition(seen: Seen[], logStart: number) {
+  const log = new Map<number, Seen>();
+  for (const entry of seen)
+    if (entry.offset < logStart || (entry.type === 'read' && entry.group === 'audit')) log.set(entry.offset, entry);
   const records = [...log.values()].filter(({ offset }) => offset >= 0).sort((a, b) => a.offset - b.offset);
-  const present = new Set();
-  const lastSequences = new Map();
+  const present = new Set<string>();
+  const lastSequences = new Map<string, number>();
   const duplicated = [];
   const reordered = [];
   for (const entry of records) {
@@ -33,7 +37,7 @@ function checkPartition(seen, logStart) {
     present.add(recordOf(entry));
   }
   // A response to a retried batch may have no offset. Only the audit can show that such a record is lost.
-  const isRetained = (entry) =>
+  const isRetained = (entry: Seen) =>
     entry.offset < 0
       ? logStart === Infinity || present.has(recordOf(entry))
       : recordOf(log.get(entry.offset) ?? {}) === recordOf(entry);
@@ -41,12 +45,12 @@ function checkPartition(seen, logStart) {
 }
 
 /** The last record of each key must be there, and a deleted key must not. Compaction may have removed all others. */
-function checkCompacted(acks, audited) {
+function checkCompacted(acks: Entry<'ack'>[], audited: Seen[]) {
   const ackOf = new Map(acks.map((ack) => [ack.sequence, ack]));
-  const lastOfKeys = (entries) => new Map(entries.map(({ sequence }) => [ackOf.get(sequence)?.key, sequence]));
+  const lastOfKeys = (entries: Seen[]) => new Map(entries.map(({ sequence }) => [ackOf.get(sequence)?.key, sequence]));
   const stored = lastOfKeys(audited.toSorted((a, b) => a.offset - b.offset));
   return [...lastOfKeys(acks.toSorted((a, b) => a.sequence - b.sequence))]
-    .map(([, sequence]) => ackOf.get(sequence))
+    .map(([, sequence]) => ackOf.get(sequence)!)
     .filter(({ key, sequence, isTombstone }) => stored.get(key) !== sequence && !(isTombstone && !stored.has(key)));
 }
 
@@ -57,7 +61,9 @@ export function checkDelivery(history: History) {
   const acks = Map.groupBy(history.of('ack'), ({ topic }) => topic);
   const reads = Map.groupBy(history.of('read'), ({ group, topic }) => `${group} ${topic}`);
   const subscriptions = new Map(
-    CLIENTS.flatMap(({ group, topics = [] }) => topics.map((topic) => [`${group} ${topic}`, { group, topic }])),
+    CLIENTS.flatMap(({ group, topics = [] }) =>
+      topics.map((topic) => [`${group} ${topic}`, { group, topic }] as const),
+    ),
   );
   const audited = new Set((reads.get(`audit ${ACKS_1_TOPIC}`) ?? []).map(recordOf));
   return [...subscriptions].flatMap(([subscription, { group, topic }]) => {
@@ -82,15 +88,16 @@ export function checkRecords(history: History, timeline: Period[]) {
     seen.sort((a, b) => a.at - b.at),
     ({ topic }) => (topic === COMPACTED_TOPIC ? 'compacted' : 'others'),
   );
-  const { ack: acks = [], read: audited = [] } = Object.groupBy(compacted, ({ type }) => type);
+  const acks = compacted.filter((entry) => entry.type === 'ack');
+  const audited = compacted.filter((entry) => entry.type === 'read');
   // Without an audit, the running clients' view is all there is.
   const results = [...Map.groupBy([...others, ...audited], partitionOf)].map(([partition, entries]) =>
     checkPartition(entries, logStarts.get(partition) ?? Infinity),
   );
-  const all = (problem: string, isAcks1: boolean) =>
+  const all = (problem: keyof ReturnType<typeof checkPartition>, isAcks1: boolean) =>
     results.flatMap((result) => result[problem]).filter(({ topic }) => (topic === ACKS_1_TOPIC) === isAcks1);
   // `distinct` keeps the last entry of a record, which is a read if a consumer has received it.
-  const isExcused = (entry) =>
+  const isExcused = (entry: Seen) =>
     entry.type === 'ack' &&
     timeline.some(
       ({ mayLoseAcks1In, from, until }) =>

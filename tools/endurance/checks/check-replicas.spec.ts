@@ -5,7 +5,7 @@ import { COMPACTED_TOPIC, ORDERS_TOPIC, TOPICS } from '../clients/workload.ts';
 import { checkReplicas } from './check-replicas.ts';
 
 /** An uncompressed batch of one record. Key and value have one character each; without a value it is a tombstone. */
-function batch(offset: number, key: string, value) {
+function batch(offset: number, key: string, value: string | undefined) {
   const valueField = value === undefined ? [1] : [2, value.charCodeAt(0)];
   const body = [0, 0, 0, 2, key.charCodeAt(0), ...valueField, 0];
   const bytes = Buffer.concat([Buffer.alloc(61), Buffer.of(body.length * 2, ...body)]);
@@ -15,7 +15,7 @@ function batch(offset: number, key: string, value) {
 }
 
 /** Checks two brokers whose partition 0 of `topic` has the given batches. All other partitions are empty. */
-function findings(topic: string, ...logs) {
+function findings(topic: string, ...logs: Buffer[][]) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-replicas-'));
   const names = Object.entries(TOPICS).flatMap(([name, { partitions }]) =>
     Array.from({ length: partitions }, (_, index) => `${name}-${index}`),
@@ -28,7 +28,7 @@ function findings(topic: string, ...logs) {
   });
   const partitions = Object.fromEntries(names.map((name) => [name, { replicas: [0, 1] }]));
   try {
-    const cluster = { partitions, withId: (id) => brokers[id] } as any;
+    const cluster = { partitions, withId: (id: number) => brokers[id]! };
     return checkReplicas(cluster).map(({ message }) => message);
   } finally {
     rmSync(directory, { recursive: true });

@@ -5,16 +5,16 @@ import { TIERED_TOPICS } from '../clients/workload.ts';
 import { History } from '../history.ts';
 import { checkTiering } from './check-tiering.ts';
 
-const [topic] = TIERED_TOPICS;
+const topic = TIERED_TOPICS[0]!;
 
 function findings({ logStart = 0, segment = '00000000000000000100.log', keys = ['backup/metadata'], heartbeats = 2 }) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-tiering-'));
   mkdirSync(join(directory, `${topic}-0`));
   writeFileSync(join(directory, `${topic}-0`, segment), '');
   const history = new History(() => {});
-  history.add({ type: 'log-start', topic, partition: 0, offset: logStart });
+  history.add({ type: 'log-start', client: 'c', at: 0, topic, partition: 0, offset: logStart });
   const partitions = { [`${topic}-0`]: { replicas: [1] } };
-  const cluster = { partitions, withId: () => ({ logDirectoryOf: () => directory }) } as any;
+  const cluster = { partitions, withId: () => ({ logDirectoryOf: () => directory }) };
   const heartbeatKeys = Array.from({ length: heartbeats }, (_, index) => `clusters/id/heartbeats/${index}`);
   const objects = [...keys, ...heartbeatKeys].map((key) => ({ key }));
   try {

@@ -3,8 +3,9 @@
 import { join } from 'node:path';
 import { localStartOffset } from '../../conformance/harness/bit-rot/segment-bytes.ts';
 import { TIERED_TOPICS } from '../clients/workload.ts';
-import type { Cluster } from '../cluster/cluster.ts';
+
 import { partitionOf, type History } from '../history.ts';
+import type { ReplicaLogs } from './check-replicas.ts';
 
 /** The store has two heartbeats, and one more for each deletion in a row that has failed or is still to come. */
 const HEARTBEATS_MAX = 5;
@@ -13,12 +14,12 @@ const HEARTBEATS_MAX = 5;
  * Call it after the audit.
  * @param objects Everything below the cluster's prefix.
  */
-export function checkTiering(cluster: Cluster, history: History, objects: { key: string }[]) {
+export function checkTiering(cluster: ReplicaLogs, history: History, objects: { key: string }[]) {
   const problems = [];
   for (const start of history.of('log-start').filter(({ topic }) => TIERED_TOPICS.includes(topic))) {
     const partition = partitionOf(start);
     if (start.offset > 0) problems.push(`${partition} has lost its records below offset ${start.offset}`);
-    for (const id of cluster.partitions[partition].replicas) {
+    for (const id of cluster.partitions[partition]!.replicas) {
       if (localStartOffset(join(cluster.withId(id).logDirectoryOf(id), partition)) === 0)
         problems.push(`broker-${id} has deleted no local segment of ${partition}`);
     }

@@ -1,7 +1,8 @@
 // Each check passes a correct history, and fails one with the defect that it exists for.
 import { ACKS_1_TOPIC, CLIENTS, COMPACTED_TOPIC, flowsOf, LARGE_TOPIC, ORDERS_TOPIC } from '../clients/workload.ts';
 import { partitionsAtRisk } from '../events/events.ts';
-import { History } from '../history.ts';
+import { History, type EntryType, type Entry } from '../history.ts';
+import type { Period } from '../run-step.ts';
 import { checkCoordination } from './check-coordination.ts';
 import { checkMachines } from './check-machines.ts';
 import { checkQuietPeriods } from './check-quiet-periods.ts';
@@ -11,32 +12,62 @@ import { longestPauses } from './longest-pauses.ts';
 
 const MINUTE = 60_000;
 
+type Draft<Type extends EntryType = EntryType> = {
+  [Each in Type]: Omit<Entry<Each>, 'client' | 'at'> & { client?: string; at?: number };
+}[Type];
+
 /** Entries without a time get one from their order. */
-function historyOf(entries) {
+function historyOf(entries: Draft[]) {
   const history = new History(() => {});
   entries.forEach((entry, index) => history.add({ client: 'c', at: 10_000 + index, ...entry }));
   return history;
 }
 
 const messagesOf = (findings: Finding[]) => findings.map(({ message }) => message);
-const period = (fields) => ({ type: 'fault', title: '', mayLoseAcks1In: [], notes: [], ...fields });
+const period = (fields: Pick<Period, 'from' | 'until'> & Partial<Period>): Period => ({
+  type: 'fault',
+  title: '',
+  mayLoseAcks1In: [],
+  notes: [],
+  ...fields,
+});
 
 /** The entries of one partition. A record is named by its sequence number. */
 function partition(topic: string) {
-  const record = (sequence: number, offset: number) => ({ topic, partition: 0, offset, producer: 'p', sequence });
+  const record = (sequence: number, offset: number) => ({
+    topic,
+    partition: 0,
+    offset,
+    producer: 'p',
+    sequence,
+    sentAt: 0,
+  });
   return {
-    ack: (sequence: number, offset: number, more = {}) => ({ type: 'ack', ...record(sequence, offset), ...more }),
-    read: (group: string, sequence: number, offset: number) => ({ type: 'read', group, ...record(sequence, offset) }),
+    ack: (sequence: number, offset: number, more = {}): Draft<'ack'> => ({
+      type: 'ack',
+      bytes: 1,
+      ...record(sequence, offset),
+      ...more,
+    }),
+    read: (group: string, sequence: number, offset: number): Draft<'read'> => ({
+      type: 'read',
+      group,
+      ...record(sequence, offset),
+    }),
     /** The final log, from `start` on. */
-    audit: (sequences, start = 0) => [
-      ...sequences.map((sequence, index) => ({ type: 'read', group: 'audit', ...record(sequence, start + index) })),
+    audit: (sequences: number[], start = 0): Draft[] => [
+      ...sequences.map((sequence, index): Draft => ({
+        type: 'read',
+        group: 'audit',
+        ...record(sequence, start + index),
+      })),
       { type: 'log-start', topic, partition: 0, offset: start },
     ],
   };
 }
 
 /** The findings about the log itself, without those about delivery to the groups. */
-const logFindings = (entries, timeline = []) =>
+const logFindings = (entries: Draft[], timeline: Period[] = []) =>
   messagesOf(checkRecords(historyOf(entries), timeline).findings).filter((text) => !text.includes('never reached'));
 
 describe('records with acks=all', () => {
@@ -75,8 +106,8 @@ describe('records with acks=1', () => {
   it('may be lost only in a partition whose leader the fault hits', () => {
     const partitions = { 't-0': { leader: 1001 }, 't-1': { leader: 2 } };
     const machine = { node: { role: 'broker' }, brokerIds: [1, 1001] };
-    const shortPause = { kind: 'pause', ...machine, seconds: 3 };
-    const controllerKill = { kind: 'kill', node: { role: 'controller', id: 101 } };
+    const shortPause = { kind: 'pause' as const, ...machine, seconds: 3 };
+    const controllerKill = { kind: 'kill' as const, node: { role: 'controller', id: 101 } };
     expect(partitionsAtRisk(partitions, [{ kind: 'kill', ...machine }])).toEqual(['t-0']);
     expect(partitionsAtRisk(partitions, [{ kind: 'kill-broker', ...machine, brokerIds: [1] }])).toEqual([]);
     expect(partitionsAtRisk(partitions, [shortPause])).toEqual([]);
@@ -133,8 +164,8 @@ it('requires each order to reach every group, also through the pipelines', () =>
 
 describe('coordination', () => {
   const position = { group: 'g', topic: 't', partition: 0 };
-  const commit = (offset: number, at: number) => ({ type: 'commit', ...position, offset, at });
-  const fetch = (offset: number, sentAt: number, at: number) => ({
+  const commit = (offset: number, at: number): Draft<'commit'> => ({ type: 'commit', ...position, offset, at });
+  const fetch = (offset: number, sentAt: number, at: number): Draft<'offset-fetch'> => ({
     type: 'offset-fetch',
     ...position,
     brokerId: 4,
@@ -142,10 +173,18 @@ describe('coordination', () => {
     sentAt,
     at,
   });
-  const read = (offset: number, client = 'c') => ({ type: 'read', ...position, client, offset });
-  const accept = (offset: number) => ({ type: 'accept', ...position, offset });
-  const write = (version: number) => ({ type: 'lock-write', version });
-  const findings = (entries, timeline = []) => checkCoordination(historyOf(entries), timeline);
+  const read = (offset: number, client = 'c'): Draft<'read'> => ({
+    type: 'read',
+    producer: 'p',
+    sequence: offset,
+    sentAt: 0,
+    ...position,
+    client,
+    offset,
+  });
+  const accept = (offset: number): Draft => ({ type: 'accept', ...position, offset });
+  const write = (version: number): Draft => ({ type: 'lock-write', version });
+  const findings = (entries: Draft[], timeline: Period[] = []) => checkCoordination(historyOf(entries), timeline);
 
   it('passes a fetch that overlaps a commit', () => {
     expect(findings([commit(5, 20), fetch(3, 10, 30), accept(1), accept(2), write(1), write(3)])).toEqual([]);
@@ -160,7 +199,7 @@ describe('coordination', () => {
   it('lets an isolated broker that keeps its clients miss only the commits of a pipeline', () => {
     const timeline = [period({ from: 25, until: 50, isolatedBrokerIds: [4], keepsClients: true })];
     const staleIn = (kind: string) => {
-      const group = CLIENTS.find((client) => client.kind === kind)?.group;
+      const group = CLIENTS.find((client) => client.kind === kind)!.group!;
       return [commit(7, 30), fetch(5, 40, 41)].map((entry) => ({ ...entry, group }));
     };
     expect(findings(staleIn('pipeline'), timeline)).toEqual([]);
@@ -187,11 +226,17 @@ describe('coordination', () => {
 });
 
 describe('machines', () => {
-  const assignment = (...ids: number[]) => {
+  const assignment = (...ids: number[]): Draft => {
     return { type: 'assignment', name: 't-0', replicas: ids.map((id) => ({ id, machine: `machine-${id % 1000}` })) };
   };
-  const failover = (ms: number, hasAcks1 = false) => ({ type: 'failover', brokerId: 1, fencedMs: 200, ms, hasAcks1 });
-  const orphans = (ms: number, wasKilled: boolean) => ({ type: 'orphans', ms, wasKilled });
+  const failover = (ms: number, hasAcks1 = false): Draft => ({
+    type: 'failover',
+    brokerId: 1,
+    fencedMs: 200,
+    ms,
+    hasAcks1,
+  });
+  const orphans = (ms: number, wasKilled: boolean): Draft => ({ type: 'orphans', ms, wasKilled });
 
   it('pass with a replica that moves within its machine, and report the slowest failover of each kind', () => {
     const entries = [assignment(1001, 2, 3, 1), failover(2000), failover(300), failover(9500, true), orphans(80, true)];
@@ -215,14 +260,14 @@ describe('machines', () => {
 describe('quiet periods', () => {
   const quiet = (minute: number) => period({ type: 'quiet', from: minute * MINUTE, until: (minute + 1) * MINUTE });
   const timeline = [period({ from: 0, until: MINUTE }), quiet(1), quiet(6), quiet(12)];
-  const findings = (entries) => messagesOf(checkQuietPeriods(historyOf(entries), timeline));
+  const findings = (entries: Draft[]) => messagesOf(checkQuietPeriods(historyOf(entries), timeline));
   const samples = (...counts: number[]) =>
-    [2, 7, 13].map((minute, index) => {
-      const resources = { processCount: 1, memoryBytes: 1, diskBytes: 1, descriptors: counts[index] };
+    [2, 7, 13].map((minute, index): Draft => {
+      const resources = { processCount: 1, memoryBytes: 1, diskBytes: 1, descriptors: counts[index]! };
       return { type: 'sample', role: 'broker', at: minute * MINUTE, ...resources };
     });
 
-  it.each(['error', 'warning', 'change'])('allow an entry of type %s only outside of them', (type) => {
+  it.each(['error', 'warning', 'change'] as const)('allow an entry of type %s only outside of them', (type) => {
     expect(findings([{ type, at: 0.5 * MINUTE, message: 'x' }])).toEqual([]);
     expect(findings([{ type, at: 6.5 * MINUTE, message: 'x' }])).toEqual(['1 things happened in a quiet period: c: x']);
   });
@@ -234,7 +279,12 @@ describe('quiet periods', () => {
 });
 
 it('measures pauses and progress for each partition', () => {
-  const ack = (number: number, at: number) => ({ type: 'ack', topic: 't', partition: number, at, sentAt: at - 1 });
+  const ack = (number: number, at: number): Draft => ({
+    ...partition('t').ack(0, 0),
+    partition: number,
+    at,
+    sentAt: at - 1,
+  });
   const history = historyOf([ack(0, 10), ack(1, 10), ack(0, 20), ack(0, 30), ack(1, 30), ack(0, 40)]);
   expect(longestPauses(history)[0]).toMatchObject({ flow: 'c writes t-1', ms: 20 });
   expect(history.behind(['c writes t-0', 'c writes t-1', 'c writes t-2'], 35)).toEqual([
@@ -245,7 +295,7 @@ it('measures pauses and progress for each partition', () => {
 
 it('notices a member that is stuck while the other one has its partitions', () => {
   const history = historyOf([
-    { type: 'commit', client: 'classic-java', group: 'app.classic', topic: LARGE_TOPIC, partition: 0 },
+    { type: 'commit', client: 'classic-java', group: 'app.classic', topic: LARGE_TOPIC, partition: 0, offset: 0 },
   ]);
   const flows = CLIENTS.filter(({ group }) => group === 'app.classic').flatMap(flowsOf);
   expect(history.behind(flows, 0).filter((flow) => flow.endsWith('consumes'))).toEqual(['classic-librdkafka consumes']);

@@ -5,8 +5,8 @@ import { flowOf, type History } from '../history.ts';
  * @returns `at` is when the pause ended.
  */
 export function longestPauses(history: History): { flow: string; ms: number; at: number }[] {
-  const pauses = new Map();
-  for (const type of ['ack', 'read', 'commit', 'accept', 'lock-write', 'call']) {
+  const pauses = new Map<string, { flow: string; ms: number; at: number; lastAt: number }>();
+  for (const type of ['ack', 'read', 'commit', 'accept', 'lock-write', 'call'] as const) {
     for (const entry of history.of(type)) {
       const flow = flowOf(entry);
       if (flow === undefined) continue;

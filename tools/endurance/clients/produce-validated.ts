@@ -1,5 +1,6 @@
 // Writes through the gateway to a topic whose leaders validate schema ids: an id that was just registered, and a wrong one.
 import { Agent } from 'node:https';
+import { messageOf } from '../../conformance/harness/message-of.ts';
 import { expect } from '../../conformance/harness/process.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { History } from '../history.ts';
@@ -18,13 +19,14 @@ export function produceValidated(cluster: Cluster, history: History) {
   const registries = cluster.withRole('registry');
 
   async function register(round: number) {
-    const { address } = registries[round % registries.length].host;
+    const { address } = registries[round % registries.length]!.host;
     const fields = [{ name: `field${round}`, type: 'int', default: 0 }];
     const json = { schema: JSON.stringify({ type: 'record', name: 'Validated', fields }) };
     const url = `https://${address}:8081/subjects/${VALIDATED_TOPIC}-value/versions`;
     const { status, text } = await cluster.operator.request(url, { agent, json });
     expect(status === 200, `a registration returned ${status}: ${text}`);
-    return JSON.parse(text).id;
+    const { id }: { id: number } = JSON.parse(text);
+    return id;
   }
 
   /** Returns whether the leader accepted the id. Throws if it gave no verdict. */
@@ -36,7 +38,7 @@ export function produceValidated(cluster: Cluster, history: History) {
       await cluster.callGateway('RecordService/ProduceRecords', agent, request);
       return true;
     } catch (error) {
-      if (error.message.includes('INVALID_RECORD')) return false;
+      if (messageOf(error).includes('INVALID_RECORD')) return false;
       throw error;
     }
   }

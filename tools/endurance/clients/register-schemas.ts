@@ -1,7 +1,8 @@
 // Registers and deletes schemas at every instance of the schema registry at once, and reads each at another instance.
 import { Agent } from 'node:https';
 import { setTimeout as delay } from 'node:timers/promises';
-import { SchemaLedger } from '../../conformance/harness/schema-ledger.ts';
+import { messageOf } from '../../conformance/harness/message-of.ts';
+import { SchemaLedger, type Instance } from '../../conformance/harness/schema-ledger.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { History } from '../history.ts';
 
@@ -13,7 +14,7 @@ import type { History } from '../history.ts';
 export function registerSchemas(cluster: Cluster, history: History, intervalMs: () => number) {
   const agent = new Agent({ keepAlive: true });
   const nodes = cluster.withRole('registry');
-  const instances = nodes.map(({ host }) => async (method, path, json) => {
+  const instances = nodes.map(({ host }): Instance => async (method, path, json) => {
     const { status, text } = await cluster.operator.request(`https://${host.address}:8081${path}`, {
       agent,
       method,
@@ -29,10 +30,10 @@ export function registerSchemas(cluster: Cluster, history: History, intervalMs: 
       const sentAt = Date.now();
       try {
         await ledger.addVersion(instance);
-        await ledger.addSubject(instance, instances[(index + 1) % instances.length]);
-        history.add({ type: 'schema', client: names[index], at: Date.now(), sentAt });
+        await ledger.addSubject(instance, instances[(index + 1) % instances.length]!);
+        history.add({ type: 'schema', client: names[index]!, at: Date.now(), sentAt });
       } catch (error) {
-        history.report('error', names[index], error.message);
+        history.report('error', names[index]!, messageOf(error));
       }
       // The clients begin their rounds together, so that their writes conflict.
       await delay(intervalMs() - (Date.now() % intervalMs()));

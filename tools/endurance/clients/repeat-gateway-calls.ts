@@ -1,5 +1,6 @@
 // The loop of a client whose progress is a round of calls to the admin gateway.
 import { setTimeout as delay } from 'node:timers/promises';
+import { messageOf } from '../../conformance/harness/message-of.ts';
 import type { History } from '../history.ts';
 
 const PAUSE_MS = 2_000;
@@ -17,7 +18,7 @@ export function repeatGatewayCalls(history: History, client: string, runRound: (
         await runRound(round);
         history.add({ type: 'call', client, at: Date.now(), sentAt });
       } catch (error) {
-        history.report('error', client, error.message);
+        history.report('error', client, messageOf(error));
       }
       await delay(PAUSE_MS);
     }

@@ -5,6 +5,9 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { python } from '../../conformance/harness/prerequisites.ts';
 import { onHost } from '../../conformance/harness/hosts/network.ts';
+import type { Cluster, PartitionReport } from '../cluster/cluster.ts';
+import type { Logs } from '../cluster/node.ts';
+import type { History, Entry } from '../history.ts';
 import { javaClassPath } from '../prerequisites.ts';
 import { callGateway, GATEWAY_FLOW } from './call-gateway.ts';
 import { produceValidated, VALIDATED_FLOW } from './produce-validated.ts';
@@ -30,8 +33,21 @@ const PROBLEM = /\] (WARN|ERROR) |disconnected|^%[0-4]\||\|FAIL\||^Traceback/;
 /** Retries that Apache Kafka causes too, whenever a request arrives before the markers of a transaction are written. */
 const EXPECTED = /UNSTABLE_OFFSET_COMMIT|retrying .* CONCURRENT_TRANSACTIONS/;
 
-function startProgram({ name, argv, history, logs, onEntry }) {
-  const child = spawn(argv[0], argv.slice(1));
+interface Surroundings {
+  cluster: Cluster;
+  history: History;
+  logs: Logs;
+}
+
+interface Program<Line> extends Omit<Surroundings, 'cluster'> {
+  name: string;
+  argv: string[];
+  /** Receives each line of JSON that the program writes. */
+  onEntry: (entry: Line) => void;
+}
+
+function startProgram<Line = Entry>({ name, argv, history, logs, onEntry }: Program<Line>) {
+  const child = spawn(argv[0]!, argv.slice(1));
   const log = logs.open(name);
   createInterface({ input: child.stdout }).on('line', (line) =>
     line.startsWith('{"') ? onEntry(JSON.parse(line)) : log(line),
@@ -47,7 +63,11 @@ function startProgram({ name, argv, history, logs, onEntry }) {
   return child;
 }
 
-function writeWorkload(cluster, name: string, clients) {
+function writeWorkload(
+  cluster: Cluster,
+  name: string,
+  clients: readonly { name: string; kind: string; library: string }[],
+) {
   const path = join(cluster.directory, `${name}.json`);
   const [shim] = cluster.withRole('shim');
   const workload = {
@@ -67,15 +87,16 @@ function writeWorkload(cluster, name: string, clients) {
  * Starts the observers, which pass the state of the partitions to `cluster` and the committed offsets to `history`. They
  * run on the operator's host, so that no network fault hides the cluster from them.
  */
-export function startObservers({ cluster, history, logs }) {
+export function startObservers({ cluster, history, logs }: Surroundings) {
   const observers = ['partition-observer', 'offset-observer'].map((kind) => ({ name: kind, kind, library: 'java' }));
   const argv = [...JAVA_CLIENTS, writeWorkload(cluster, 'observers', observers)];
-  const onEntry = (entry) => (entry.type === 'partitions' ? cluster.observe(entry) : history.add(entry));
+  const onEntry = (entry: Entry | PartitionReport) =>
+    entry.type === 'partitions' ? cluster.observe(entry) : history.add(entry);
   startProgram({ name: 'observers', argv, history, logs, onEntry });
 }
 
 /** Starts all clients for which the cluster has a service. `flows` are those in which they must make progress. */
-export function startClients({ cluster, history, logs }) {
+export function startClients({ cluster, history, logs }: Surroundings) {
   const hasGateway = cluster.withRole('gateway').length > 0;
   const clients = CLIENTS.filter(({ kind }) => kind !== 'lock' || cluster.withRole('shim').length > 0);
   const workload = writeWorkload(cluster, 'clients', clients);
@@ -85,7 +106,7 @@ export function startClients({ cluster, history, logs }) {
       argv: onHost(cluster.clientHost, ...command, workload),
       history,
       logs,
-      onEntry: (entry) => history.add(entry),
+      onEntry: (entry: Entry) => history.add(entry),
     });
   const programs = [start('java-clients', JAVA_CLIENTS), start('librdkafka-clients', LIBRDKAFKA_CLIENTS)];
   const stops = hasGateway ? [callGateway(cluster, history), produceValidated(cluster, history)] : [];

@@ -70,11 +70,11 @@ export interface Client {
   keys?: number;
 }
 
-const LIBRARIES = ['java', 'librdkafka'];
+const LIBRARIES = ['java', 'librdkafka'] as const;
 /** The consumers of both libraries read all codecs. Ten producers would leave two cores no time for the cluster. */
 const CODECS = { java: ['none', 'snappy', 'zstd'], librdkafka: ['gzip', 'lz4'] };
 const otherLibrary = (library: string) => (library === 'java' ? 'librdkafka' : 'java');
-const producer = (name: string, library: string, output: string, options = {}) => ({
+const producer = (name: string, library: Client['library'], output: string, options: Partial<Client> = {}): Client => ({
   name,
   library,
   kind: 'producer',
@@ -83,7 +83,12 @@ const producer = (name: string, library: string, output: string, options = {}) =
   acks: 'all',
   ...options,
 });
-const consumer = (library: string, group: string, protocol: string, topics: string[]) => ({
+const consumer = (
+  library: Client['library'],
+  group: string,
+  protocol: 'classic' | 'consumer',
+  topics: string[],
+): Client => ({
   name: `${group.replace('app.', '')}-${library}`,
   library,
   kind: 'consumer',
@@ -93,7 +98,7 @@ const consumer = (library: string, group: string, protocol: string, topics: stri
 });
 
 export const CLIENTS: Client[] = [
-  ...LIBRARIES.flatMap((library) => [
+  ...LIBRARIES.flatMap((library): Client[] => [
     ...CODECS[library].map((codec) => producer(`${codec}-${library}`, library, LARGE_TOPIC, { codec, isLarge: true })),
     consumer(library, 'app.classic', 'classic', [LARGE_TOPIC]),
     consumer(library, 'app.kip-848', 'consumer', [LARGE_TOPIC, ACKS_1_TOPIC]),
@@ -111,7 +116,7 @@ export const CLIENTS: Client[] = [
   producer('orders', 'java', ORDERS_TOPIC),
   producer('acks-1', 'java', ACKS_1_TOPIC, { acks: '1' }),
   producer('table', 'librdkafka', COMPACTED_TOPIC, { keys: 2_000 }),
-  ...[1, 2].map((member) => ({
+  ...[1, 2].map((member): Client => ({
     name: `share-${member}`,
     library: 'java',
     kind: 'share-consumer',
@@ -119,8 +124,8 @@ export const CLIENTS: Client[] = [
     topics: [ORDERS_TOPIC],
   })),
   { name: 'rereader', library: 'java', kind: 'rereader', rereads: TIERED_TOPICS },
-  ...[1, 2, 3].map((session) => ({ name: `lock-${session}`, library: 'java', kind: 'lock' })),
-] as any;
+  ...[1, 2, 3].map((session): Client => ({ name: `lock-${session}`, library: 'java', kind: 'lock' })),
+];
 
 /** The groups that commit offsets. */
 export const COMMITTING_GROUPS = [
@@ -129,9 +134,9 @@ export const COMMITTING_GROUPS = [
 
 /** The flows of history.ts in which a client must make progress. */
 export function flowsOf({ name, kind, group, topics = [], rereads = [], output = '' }: Client) {
-  const each = (subject, verb: string, names: string[]) =>
+  const each = (subject: string | undefined, verb: string, names: string[]) =>
     names.flatMap((topic) =>
-      Array.from({ length: TOPICS[topic].partitions }, (_, index) => `${subject} ${verb} ${topic}-${index}`),
+      Array.from({ length: TOPICS[topic]!.partitions }, (_, index) => `${subject} ${verb} ${topic}-${index}`),
     );
   if (kind === 'lock') return [`${name} takes the lock`];
   if (kind === 'rereader') return each(name, 'rereads', rereads);

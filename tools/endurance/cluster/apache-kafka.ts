@@ -11,7 +11,7 @@ const JAVA = ['java', '-Xmx512m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC',
 const configFileOf = (node: Node) => join(node.directory, 'server.properties');
 
 /** Configures and formats a node with the files that `milena cluster init` wrote for it. */
-function install(node, option) {
+function install(node: Node, option: string) {
   const source = (name: string) => join(node.hostDirectory, node.service, name);
   writeProperties(configFileOf(node), {
     ...readProperties(source('server.properties')),
@@ -28,12 +28,12 @@ function install(node, option) {
     'controller.quorum.auto.join.enable': node.role === 'controller',
   });
   const variables = readProperties(source('storage.env'));
-  const variable = (name: string) => variables[name].slice(1, -1);
+  const variable = (name: string) => variables[name]!.slice(1, -1);
   const args = ['format', '--config', configFileOf(node), `--cluster-id=${variable('CLUSTER_ID')}`];
   if (node.role === 'controller' && option === '--new-cluster')
     args.push('--initial-controllers', variable('INITIAL_CONTROLLERS'), '--add-scram', variable('ADMIN_CREDENTIAL'));
   else if (node.role === 'controller') args.push('--no-initial-controllers');
-  return run(JAVA[0], [...JAVA.slice(1), 'kafka.tools.StorageTool', ...args]);
+  return run(JAVA[0]!, [...JAVA.slice(1), 'kafka.tools.StorageTool', ...args]);
 }
 
 export const apacheKafkaSystem: System = {

@@ -15,11 +15,11 @@ const SMALL_FILES = {
 };
 
 /** The keys of tiered storage. The cache is so small that old records come from the store again. */
-function tieredStorage(store) {
+function tieredStorage(store: NonNullable<Cluster['store']>) {
   return {
     'remote.log.storage.system.enable': true,
     'remote.log.storage.url': store.url(),
-    'remote.log.storage.s3.endpoint': store.proxy.endpoint,
+    'remote.log.storage.s3.endpoint': store.proxy!.endpoint,
     'remote.log.manager.task.interval.ms': 5_000,
     'remote.log.cache.bytes': MiB,
     'remote.log.backup.interval.ms': 20_000,

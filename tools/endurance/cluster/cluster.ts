@@ -1,19 +1,21 @@
 // The nodes of a run, and what the observer last saw of their partitions.
 import type { Agent } from 'node:https';
-import type { ProcessRole } from '@milena/model';
+
+import type { AdminMethod, AdminRequest, AdminResponse } from '../../conformance/harness/clients/admin-messages.ts';
 import { expect } from '../../conformance/harness/process.ts';
 import { mountXfsVolume } from '../../conformance/harness/xfs-volume.ts';
-import { createHosts, OPERATOR_ADDRESS } from '../../conformance/harness/hosts/network.ts';
+import { createHosts, OPERATOR_ADDRESS, type Host } from '../../conformance/harness/hosts/network.ts';
 import { startS3Store } from '../../conformance/harness/tiered-storage/test-store.ts';
+import type { History } from '../history.ts';
 import { waitFor } from '../wait-for.ts';
 import { clusterFile } from './cluster-file.ts';
-import { Node } from './node.ts';
+import { Node, type NodeRole, type Logs } from './node.ts';
 import { Operator } from './operator.ts';
 
 /** What differs between Milena and Apache Kafka. */
 export interface System {
   name: string;
-  roles: string[];
+  roles: NodeRole[];
   isMilena: boolean;
   brokersPerMachine: number;
   /**
@@ -22,29 +24,51 @@ export interface System {
   install: (node: Node, option: string) => Promise<unknown>;
   /** Makes a running controller whose disk was replaced a voter again. */
   rejoinQuorum: (node: Node, operator: Operator) => Promise<unknown>;
-  commandOf: (node: Node) => { argv: string[]; env: object };
-  readLogLine: (line: string) => { warning?: string; isReady?: boolean; isBrokerExit?: boolean };
+  commandOf: (node: Node) => { argv: string[]; env: NodeJS.ProcessEnv };
+  readLogLine: (line: string) => { warning?: string | undefined; isReady?: boolean; isBrokerExit?: boolean };
   whyNotReady: (node: Node, operator: Operator) => Promise<string | undefined>;
   /** Lines that a quiet period must not change. */
   changeCounters: (node: Node, operator: Operator) => Promise<string[]>;
 }
 
 /** Each machine has one replica of every partition. */
-const NODES = [
-  ...[101, 102, 103].map((id) => ({ name: `controller-${id}`, role: 'controller', id })),
-  ...[1, 2, 3].map((id) => ({ name: `machine-${id}`, role: 'broker', id })),
+const NODES: { name: string; role: NodeRole; id: number | undefined }[] = [
+  ...[101, 102, 103].map((id) => ({ name: `controller-${id}`, role: 'controller' as const, id })),
+  ...[1, 2, 3].map((id) => ({ name: `machine-${id}`, role: 'broker' as const, id })),
   { name: 'gateway', role: 'gateway', id: undefined },
   { name: 'shim', role: 'shim', id: undefined },
-  ...[1, 2].map((number) => ({ name: `registry-${number}`, role: 'registry', id: undefined })),
+  ...[1, 2].map((number) => ({ name: `registry-${number}`, role: 'registry' as const, id: undefined })),
 ];
 /** The common names in the certificates of the nodes that have an id. */
 export const CERTIFICATE_NAMES = NODES.filter(({ id }) => id !== undefined).map(({ role, id }) => `${role}-${id}`);
 /** The volume of a machine holds a copy of all data. */
-const VOLUME_MIB = { controller: 512, broker: 1024 };
+const VOLUME_MIB: Partial<Record<NodeRole, number>> = { controller: 512, broker: 1024 };
+
+export interface PartitionState {
+  leader: number;
+  replicas: number[];
+  isr: number[];
+}
+
+/** A line of the partition observer. */
+export interface PartitionReport {
+  type: 'partitions';
+  sentAt: number;
+  partitions: Record<string, PartitionState>;
+}
+
+type S3Store = Awaited<ReturnType<typeof startS3Store>>;
 
 export class Cluster {
+  readonly system: System;
+  readonly nodes: Node[];
+  readonly clientHost: Host;
+  readonly operator: Operator;
+  /** SeaweedFS and its proxy, on the operator's host. Apache Kafka has no object store. */
+  readonly store: S3Store | undefined;
+  readonly directory: string;
   /** By `topic-partition`. */
-  partitions: Record<string, { leader: number; replicas: number[]; isr: number[] }> = {};
+  partitions: Record<string, PartitionState> = {};
   /** When the observer requested `partitions`. */
   #observedAt = 0;
   #history;
@@ -60,23 +84,22 @@ export class Cluster {
   }: {
     system: System;
     nodes: Node[];
-    clientHost: any;
+    clientHost: Host;
     operator: Operator;
-    store: any;
+    store: S3Store | undefined;
     directory: string;
-    history: any;
+    history: History;
   }) {
     this.system = system;
     this.nodes = nodes;
     this.clientHost = clientHost;
     this.operator = operator;
-    /** SeaweedFS and its proxy, on the operator's host. Apache Kafka has no object store. */
     this.store = store;
     this.directory = directory;
     this.#history = history;
   }
 
-  withRole(role: ProcessRole) {
+  withRole(role: NodeRole) {
     return this.nodes.filter((node) => node.role === role);
   }
 
@@ -88,12 +111,12 @@ export class Cluster {
   }
 
   /** Takes a report of the observer. */
-  observe({ sentAt, partitions }) {
+  observe({ sentAt, partitions }: PartitionReport) {
     const changed = Object.keys({ ...this.partitions, ...partitions }).filter(
       (name) => JSON.stringify(this.partitions[name]) !== JSON.stringify(partitions[name]),
     );
     if (changed.length > 0) {
-      const example = `${changed[0]}: ${JSON.stringify(partitions[changed[0]])}`;
+      const example = `${changed[0]}: ${JSON.stringify(partitions[changed[0]!])}`;
       this.#history.report('change', 'observer', `${changed.length} partitions changed, such as ${example}`);
     }
     for (const name of changed.filter(
@@ -124,7 +147,7 @@ export class Cluster {
   }
 
   /** Waits until every partition satisfies `isDone` in a new report of the observer. `problem` describes the others. */
-  waitForPartitions(problem: string, isDone) {
+  waitForPartitions(problem: string, isDone: (state: PartitionState, name: string) => boolean) {
     const since = Date.now();
     return waitFor(() => {
       if (this.#observedAt < since) return 'no broker responds to Metadata requests';
@@ -138,20 +161,24 @@ export class Cluster {
    * Calls a method of the admin API and returns the response.
    * @param method Such as `TopicService/ListTopics`.
    */
-  async callGateway(method: string, agent: Agent | false, json = {}) {
-    const url = `https://${this.withRole('gateway')[0].host.address}:8080/milena.admin.v1.${method}`;
-    const { status, text } = await this.operator.request(url, { agent, json });
+  async callGateway<Method extends AdminMethod>(
+    method: Method,
+    agent: Agent | false,
+    json?: AdminRequest<Method>,
+  ): Promise<AdminResponse<Method>> {
+    const url = `https://${this.withRole('gateway')[0]!.host.address}:8080/milena.admin.v1.${method}`;
+    const { status, text } = await this.operator.request(url, { agent, json: json ?? {} });
     expect(status === 200, `${method} returned ${status}: ${text}`);
     return JSON.parse(text);
   }
 
   /** Replaces the disk of a stopped node by an empty one. `startOnNewDisk` starts the node. */
-  async replaceDisk(node) {
+  async replaceDisk(node: Node) {
     node.erase();
     await this.system.install(node, '--replace-disk');
   }
 
-  async startOnNewDisk(node) {
+  async startOnNewDisk(node: Node) {
     node.start();
     if (node.role === 'controller') await this.system.rejoinQuorum(node, this.operator);
   }
@@ -168,15 +195,15 @@ export async function startCluster({
   system: System;
   cliCommand: string;
   directory: string;
-  history: any;
-  logs: any;
+  history: History;
+  logs: Logs;
 }) {
   const planned = NODES.filter(({ role }) => system.roles.includes(role));
   const wanted = planned.map(({ name, role }) => ({ name, roles: [role] }));
   const hosts = await createHosts([...wanted, { name: 'clients', roles: ['clients'] }], directory);
-  const createNode = async ({ id, role }, index: number) => {
+  const createNode = async ({ id, role }: (typeof NODES)[number], index: number) => {
     const volume = id === undefined ? undefined : await mountXfsVolume(VOLUME_MIB[role]);
-    return new Node({ host: hosts[index], id, volume, directory, system, history, logs });
+    return new Node({ host: hosts[index]!, role, id, volume, directory, system, history, logs });
   };
   const [store, ...nodes] = await Promise.all([
     system.isMilena ? startS3Store({ proxyHost: OPERATOR_ADDRESS }) : undefined,
@@ -185,7 +212,7 @@ export async function startCluster({
   const operator = new Operator({ command: cliCommand, directory, hosts });
   await operator.createCluster(clusterFile({ nodes, store }));
   await Promise.all(nodes.map((node) => system.install(node, '--new-cluster')));
-  const cluster = new Cluster({ system, nodes, clientHost: hosts.at(-1), operator, store, directory, history });
+  const cluster = new Cluster({ system, nodes, clientHost: hosts.at(-1)!, operator, store, directory, history });
   for (const node of nodes) node.start();
   for (const node of nodes) await cluster.waitUntilReady(node);
   return cluster;

@@ -7,9 +7,12 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { SERVICE_OF } from '../../build/services.ts';
-import { onHost } from '../../conformance/harness/hosts/network.ts';
+import { onHost, type Host } from '../../conformance/harness/hosts/network.ts';
+import type { History } from '../history.ts';
 import { clockOffsetLibrary } from '../prerequisites.ts';
+import type { System } from './cluster.ts';
 import { isAlive, processesIn, resourcesOf, signalAll } from './processes.ts';
+import type { mountXfsVolume } from '../../conformance/harness/xfs-volume.ts';
 
 /** Longer than Apache Kafka's controlled shutdown takes on a healthy cluster, and than Milena's ever does. */
 const STOP_TIMEOUT_MS = 45_000;
@@ -21,7 +24,41 @@ const NODE_ID_STEP = 1000;
  */
 const CONTROLLER_PRIORITY = ['nice', '-n', '-5'];
 
+export type NodeRole = 'controller' | 'broker' | 'gateway' | 'shim' | 'registry';
+
+/** The log files of a run. */
+export interface Logs {
+  /** Creates a file, and returns the function that appends a line. */
+  open: (name: string) => (line: string) => void;
+}
+
+interface NodeOptions {
+  host: Host;
+  role: NodeRole;
+  id: number | undefined;
+  volume: Awaited<ReturnType<typeof mountXfsVolume>> | undefined;
+  directory: string;
+  system: System;
+  history: History;
+  logs: Logs;
+}
+
 export class Node {
+  readonly host: Host;
+  readonly name: string;
+  readonly role: NodeRole;
+  readonly processRole: keyof typeof SERVICE_OF;
+  readonly id: number | undefined;
+  /** The `brokers` of the host in the cluster file. */
+  brokerCount: number | undefined;
+  /** The node ids of all processes, of which `id` is the first. */
+  readonly ids: number[];
+  readonly volume: NodeOptions['volume'];
+  readonly directory: string;
+  readonly service: string;
+  /** What `milena cluster init` writes for this host. */
+  readonly hostDirectory: string;
+  readonly logDirectory: string;
   #child: ChildProcess | undefined;
   /** Resolves when the last process of the service has ended. */
   #ended = Promise.resolve();
@@ -35,20 +72,17 @@ export class Node {
   /** How often the supervisor has logged the exit of a broker. */
   brokerExitCount = 0;
 
-  constructor({ host, id, volume, directory, system, history, logs }) {
+  constructor({ host, role, id, volume, directory, system, history, logs }: NodeOptions) {
     this.host = host;
     this.name = host.name;
-    this.role = host.roles[0];
+    this.role = role;
     this.processRole = this.role === 'shim' ? 'zookeeper' : this.role;
     this.id = id;
-    /** The `brokers` of the host in the cluster file. */
     this.brokerCount = this.role === 'broker' ? system.brokersPerMachine : undefined;
-    /** The node ids of all processes, of which `id` is the first. */
     this.ids = id === undefined ? [] : Array.from({ length: this.brokerCount ?? 1 }, (_, at) => id + at * NODE_ID_STEP);
     this.volume = volume;
     this.directory = join(directory, host.name);
     this.service = SERVICE_OF[this.processRole];
-    /** What `milena cluster init` writes for this host. */
     this.hostDirectory = join(directory, 'cluster', 'hosts', host.name);
     this.logDirectory = volume === undefined ? '' : join(volume.directory, 'data');
     this.#system = system;
@@ -69,7 +103,7 @@ export class Node {
     const priority = this.role === 'controller' ? CONTROLLER_PRIORITY : [];
     const [program, ...args] = onHost(this.host, ...priority, ...argv);
     const clock = { LD_PRELOAD: clockOffsetLibrary, CLOCK_OFFSET_FILE: join(this.directory, 'clock') };
-    const child = spawn(program, args, { cwd: this.directory, env: { PATH: process.env.PATH, ...clock, ...env } });
+    const child = spawn(program!, args, { cwd: this.directory, env: { PATH: process.env.PATH, ...clock, ...env } });
     let lastLine = '';
     this.#child = child;
     this.hasLoggedReady = false;
@@ -92,7 +126,7 @@ export class Node {
   }
 
   /** Records how long the other processes outlive the one that was started, and kills those that do not end. */
-  async #awaitOrphans(signal) {
+  async #awaitOrphans(signal: unknown) {
     const at = Date.now();
     const orphans = processesIn(this.directory);
     if (orphans.length === 0) return;
@@ -114,7 +148,7 @@ export class Node {
   }
 
   /** Signals one running broker. */
-  signalBroker(id, signal: NodeJS.Signals) {
+  signalBroker(id: number, signal: NodeJS.Signals) {
     process.kill(Number.parseInt(readFileSync(join(this.logDirectoryOf(id), '.lock.holder'), 'utf8')), signal);
   }
 
@@ -144,14 +178,14 @@ export class Node {
     this.mayExit = false;
   }
 
-  logDirectoryOf(id) {
+  logDirectoryOf(id: number) {
     return id === this.id ? this.logDirectory : join(this.logDirectory, 'brokers', `${id}`);
   }
 
   /** Deletes everything on the volume. The service must not run. */
   erase() {
-    for (const name of readdirSync(this.volume.directory))
-      rmSync(join(this.volume.directory, name), { recursive: true });
+    for (const name of readdirSync(this.volume!.directory))
+      rmSync(join(this.volume!.directory, name), { recursive: true });
   }
 
   setClockOffset(seconds: number) {
@@ -163,7 +197,8 @@ export class Node {
   /** The resources that all processes of the running service use. */
   measure() {
     const processes = processesIn(this.directory).map(resourcesOf);
-    const sum = (resource: string) => processes.reduce((total, each) => total + each[resource], 0);
+    const sum = (resource: keyof ReturnType<typeof resourcesOf>) =>
+      processes.reduce((total, each) => total + each[resource], 0);
     const disk = this.volume === undefined ? undefined : statfsSync(this.volume.directory);
     return {
       processCount: processes.length,

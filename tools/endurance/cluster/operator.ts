@@ -4,15 +4,22 @@ import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { request, type Agent } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import type { CliOutput } from '../../conformance/harness/clients/cli-outputs.ts';
 import type { Host } from '../../conformance/harness/hosts/network.ts';
 import { capture, run, type RunOptions } from '../../conformance/harness/process.ts';
 import { SHARE_GROUP, TIERED_CONFIG, TIERED_TOPICS, TOPICS, VALIDATED_TOPIC } from '../clients/workload.ts';
+import type { IncomingMessage } from 'node:http';
+import type { System } from './cluster.ts';
+import type { Node } from './node.ts';
 
 const USER = 'app';
 const COMMAND_TIMEOUT_MS = 180_000;
 const REQUEST_TIMEOUT_MS = 10_000;
 
 export class Operator {
+  readonly bootstrap: string;
+  /** The options with which a quorum command calls the controllers, and needs no broker. */
+  readonly controllerOptions: string[];
   #command;
   #clusterFile;
   #directory;
@@ -24,7 +31,6 @@ export class Operator {
     this.#clusterFile = join(directory, 'cluster.yaml');
     this.#directory = join(directory, 'cluster', 'operator');
     this.bootstrap = brokers.map(({ address }) => `${address}:9092`).join();
-    /** The options with which a quorum command calls the controllers, and needs no broker. */
     this.controllerOptions = ['--command-config', join(this.#directory, 'operator.properties')];
     this.#env = {
       MILENA_PROFILE: 'none',
@@ -51,7 +57,7 @@ export class Operator {
   }
 
   /** The output of `milena quorum describe`. */
-  async describeQuorum() {
+  async describeQuorum(): Promise<CliOutput<['quorum', 'describe']>> {
     return JSON.parse((await this.milena(['quorum', 'describe', '-o', 'json'])).stdout);
   }
 
@@ -62,10 +68,10 @@ export class Operator {
       agent = false,
       json,
       method = json === undefined ? 'GET' : 'POST',
-    }: { agent?: Agent | false; json?: object; method?: string } = {},
+    }: { agent?: Agent | false; json?: unknown; method?: string | undefined } = {},
   ): Promise<{ status: number | undefined; text: string }> {
     const { caFile, adminPassword } = this.credentials;
-    const response = await new Promise((resolve, reject) => {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const options = {
         agent,
         ca: readFileSync(caFile),
@@ -93,7 +99,7 @@ export class Operator {
   }
 
   /** Writes the directory of one service again, from a changed cluster file. */
-  async updateService({ hostDirectory, service }, clusterFile) {
+  async updateService({ hostDirectory, service }: Node, clusterFile: string) {
     writeFileSync(this.#clusterFile, clusterFile);
     rmSync(join(hostDirectory, service), { recursive: true });
     await this.milena(['cluster', 'init', this.#clusterFile]);
@@ -109,7 +115,7 @@ export class Operator {
   }
 
   /** Creates the user, the ACLs and the topics of the workload. */
-  async setUpApplication({ isMilena }) {
+  async setUpApplication({ isMilena }: System) {
     const tieringOf = (topic: string) => (isMilena && TIERED_TOPICS.includes(topic) ? TIERED_CONFIG : {});
     const commands = [
       ['acl', 'allow', USER, 'READ,WRITE', 'topic', 'app.*'],

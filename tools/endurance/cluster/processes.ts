@@ -2,11 +2,12 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 /** Returns undefined if the process has ended meanwhile. */
-function unlessGone(action) {
+function unlessGone<Value>(action: () => Value) {
   try {
     return action();
   } catch (error) {
-    if (error.code === 'ENOENT' || error.code === 'ESRCH') return undefined;
+    if (error instanceof Error && 'code' in error && (error.code === 'ENOENT' || error.code === 'ESRCH'))
+      return undefined;
     throw error;
   }
 }

@@ -7,7 +7,7 @@ export const COLLECTOR_PORT = 4318;
 
 /** Starts the collector, and returns the addresses that have exported spans so far. */
 export async function startTraceCollector() {
-  const exporters = new Set();
+  const exporters = new Set<string | undefined>();
   const server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
     exporters.add(request.socket.remoteAddress);
     request.on('end', () => response.end()).resume();

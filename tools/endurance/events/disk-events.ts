@@ -3,20 +3,21 @@ import { closeSync, fsyncSync, openSync, readdirSync, readFileSync, rmSync, writ
 import { basename, join, relative } from 'node:path';
 import { seededRandom, type SeededRandom } from '../../conformance/harness/seeded-random.ts';
 import { run } from '../../conformance/harness/process.ts';
-import type { Node } from '../cluster/node.ts';
+
 import { sleepSeconds, waitFor } from '../wait-for.ts';
+import type { Fault, Running } from './events.ts';
 import { cutOff } from './network-events.ts';
 
 /** Each of these makes a node fail, and returns the function that brings it back. */
-export const DISK_FAULTS: Record<string, (node: Node, cluster: any) => Promise<() => unknown>> = {
+export const DISK_FAULTS = {
   /** The host falls silent, without closing a connection, and loses what it has not synced. */
   async 'power-failure'(node, cluster) {
     const reconnect = await cutOff({ cluster, node, how: 'drop', peers: 'nodes and clients' });
     node.signal('SIGSTOP');
-    await node.volume.drop();
+    await node.volume!.drop();
     await node.stop('SIGKILL');
     return async () => {
-      await node.volume.remount();
+      await node.volume!.remount();
       await reconnect();
       node.start();
     };
@@ -24,11 +25,11 @@ export const DISK_FAULTS: Record<string, (node: Node, cluster: any) => Promise<(
   /** The volume fails under the running service, and returns without what was not synced. The host does not reboot. */
   async 'drop-volume'(node) {
     node.mayExit = true;
-    await node.volume.drop();
+    await node.volume!.drop();
     return async () => {
       await node.stop('SIGKILL');
       node.mayExit = false;
-      await node.volume.remount();
+      await node.volume!.remount();
       node.start();
     };
   },
@@ -38,15 +39,15 @@ export const DISK_FAULTS: Record<string, (node: Node, cluster: any) => Promise<(
     return () => cluster.startOnNewDisk(node);
   },
   async 'freeze-disk'(node) {
-    await run('fsfreeze', ['--freeze', node.volume.directory]);
-    return () => run('fsfreeze', ['--unfreeze', node.volume.directory]);
+    await run('fsfreeze', ['--freeze', node.volume!.directory]);
+    return () => run('fsfreeze', ['--unfreeze', node.volume!.directory]);
   },
   /** Another program uses up the volume. Milena exits once its metadata log has no space, and Apache Kafka at once. */
   async 'fill-disk'(node) {
-    const filler = join(node.volume.directory, 'filler');
+    const filler = join(node.volume!.directory, 'filler');
     node.mayExit = true;
     const script = 'fallocate -l $(($(df -B1 --output=avail "$1" | tail -1) - 4000000)) "$0"; cat /dev/zero >> "$0"';
-    await run('sh', ['-c', script, filler, node.volume.directory], { anyExit: true });
+    await run('sh', ['-c', script, filler, node.volume!.directory], { anyExit: true });
     return async () => {
       rmSync(filler);
       // A node that is about to exit needs a moment for that.
@@ -57,7 +58,7 @@ export const DISK_FAULTS: Record<string, (node: Node, cluster: any) => Promise<(
       node.start();
     };
   },
-};
+} satisfies Record<string, Fault>;
 
 /**
  * Chooses first a kind of file and then a file, so that the few files of most kinds are hit too. Consumers would
@@ -74,7 +75,7 @@ function chooseFile(directory: string, random: SeededRandom) {
 }
 
 /** Flips one bit of a file on disk, and returns the file's path. */
-function flipRandomBit(directory: string, random) {
+function flipRandomBit(directory: string, random: SeededRandom) {
   for (;;) {
     const path = chooseFile(directory, random);
     const bytes = readFileSync(path);
@@ -83,7 +84,7 @@ function flipRandomBit(directory: string, random) {
     if (usedBytes === 0) continue;
     const position = random.below(usedBytes);
     const file = openSync(path, 'r+');
-    writeSync(file, Buffer.of(bytes[position] ^ (1 << random.below(8))), 0, 1, position);
+    writeSync(file, Buffer.of(bytes[position]! ^ (1 << random.below(8))), 0, 1, position);
     fsyncSync(file);
     closeSync(file);
     return { path: relative(directory, path), position };
@@ -94,7 +95,7 @@ function flipRandomBit(directory: string, random) {
  * Flips a bit while the node is stopped. The operator then follows docs/operate/data-corruption.md: replace the disk of
  * a node that does not start, and verify the topic, which starts the repair.
  */
-export async function flipBit({ cluster, node, draw, note }) {
+export async function flipBit({ cluster, node, draw, note }: Running<'flip-bit'>) {
   await node.stop('SIGTERM');
   const { path, position } = flipRandomBit(node.logDirectory, seededRandom(draw));
   note(`flipped a bit of byte ${position} in ${path}`);

@@ -1,6 +1,8 @@
 // What each kind of event of the schedule does, and what Apache Kafka promises during it.
 import type { Cluster } from '../cluster/cluster.ts';
-import type { Event } from '../schedule.ts';
+import type { Node } from '../cluster/node.ts';
+import type { History } from '../history.ts';
+import type { Event, Kind, Drawn } from '../schedule.ts';
 import { sleepSeconds } from '../wait-for.ts';
 import { DISK_FAULTS, flipBit } from './disk-events.ts';
 import { failover } from './failover.ts';
@@ -10,18 +12,43 @@ import * as operator from './operator-events.ts';
 import { jumpClock, killAll, killBroker, pauseBroker, PROCESS_FAULTS, SUPERVISOR_FAULTS } from './process-events.ts';
 import { killStore, storeFault } from './store-events.ts';
 
+/** An event with the `node` that is its target, and the `brokerIds` that it hits. */
+export interface PlacedEvent extends Event {
+  node?: Node | undefined;
+  brokerIds?: number[];
+}
+
+interface RunningEvent extends PlacedEvent {
+  cluster: Cluster;
+  history: History;
+  note: (text: string) => void;
+}
+
+/** What the function that runs an event of this kind receives. */
+export type Running<Of extends Kind> = RunningEvent &
+  Drawn<Of> &
+  (Drawn<Of> extends { target: string } ? { node: Node; brokerIds: number[] } : unknown);
+
+/** Makes a node fail, and returns the function that brings it back. */
+export type Fault = (node: Node, cluster: Cluster) => Promise<() => unknown>;
+
+interface Hit {
+  isLeader: boolean;
+  seconds?: number | undefined;
+}
+
 export interface EventKind {
   /**
-   * Takes the parameters of the event with `cluster`, `history`, the target `node`, the `brokerIds` that it hits and
-   * `note(text)`. Resolves when the fault has ended.
+   * Resolves when the fault has ended. It must receive only events of its own kind, whose parameters the definition of
+   * `EVENTS` checks against the schedule.
    */
-  run: (event: any) => Promise<unknown>;
+  run(event: RunningEvent): Promise<unknown>;
   /**
    * Whether Apache Kafka may lose records of a partition that were acknowledged with `acks=1`. It does whenever the
    * partition gets another leader, even in a controlled shutdown, because the old leader acknowledges records until
    * it learns of the change. `isLeader` says whether it hits the leader.
    */
-  mayLoseAcks1: (event: any) => boolean;
+  mayLoseAcks1: (event: Hit) => boolean;
   /** Apache Kafka lacks the feature, or does not survive the fault. */
   isMilenaOnly?: boolean;
 }
@@ -31,20 +58,23 @@ const HARMLESS_OUTAGE_SECONDS = 5;
 
 const never = () => false;
 const always = () => true;
-const onLeader = ({ isLeader }) => isLeader;
-const ifSessionEnds = ({ isLeader, seconds }) => isLeader && seconds > HARMLESS_OUTAGE_SECONDS;
+const onLeader = ({ isLeader }: Hit) => isLeader;
+const ifSessionEnds = ({ isLeader, seconds }: Hit) => isLeader && seconds! > HARMLESS_OUTAGE_SECONDS;
 
 /** Runs a fault of `PROCESS_FAULTS` or `DISK_FAULTS` for the event's time. */
 const lasting =
-  (fail) =>
-  async ({ cluster, node, seconds }) => {
+  (fail: Fault) =>
+  async ({ cluster, node, seconds }: Running<'kill'>) => {
     const bringBack = await fail(node, cluster);
     await sleepSeconds(seconds);
     await bringBack();
   };
-const cutBy = (how: string) => ({ run: (event) => cut({ ...event, how }), mayLoseAcks1: ifSessionEnds });
+const cutBy = (how: 'drop' | 'reject' | 'reset') => ({
+  run: (event: Running<'drop'>) => cut({ ...event, how }),
+  mayLoseAcks1: ifSessionEnds,
+});
 
-export const EVENTS: Record<string, EventKind> = {
+export const EVENTS: Record<Kind, EventKind> = {
   kill: { run: lasting(PROCESS_FAULTS.kill), mayLoseAcks1: onLeader },
   pause: { run: lasting(PROCESS_FAULTS.pause), mayLoseAcks1: ifSessionEnds },
   restart: { run: lasting(PROCESS_FAULTS.restart), mayLoseAcks1: onLeader },
@@ -76,30 +106,33 @@ export const EVENTS: Record<string, EventKind> = {
   balance: { run: operator.balance, mayLoseAcks1: always },
   decommission: { run: operator.decommission, mayLoseAcks1: always, isMilenaOnly: true },
   'change-topics': { run: operator.changeTopics, mayLoseAcks1: never },
-};
+} satisfies { [Of in Kind]: Omit<EventKind, 'run'> & { run: (event: Running<Of>) => Promise<unknown> } };
 
 /**
  * The brokers that may lose their partitions in `event` without learning of it at once. Until they do, their
  * coordinators may return the offsets that they had.
  */
-export function isolatedBrokerIds(cluster: Cluster, event: Event) {
+export function isolatedBrokerIds(cluster: Cluster, event: PlacedEvent) {
   if (event.kind === 'last-replica') {
     const { first, intact } = chooseMachines(cluster, event);
     return [...(event.firstFails === 'pause' ? first.ids : []), ...(event.intactFails === 'pause' ? intact.ids : [])];
   }
   const isolates = ['pause', 'pause-broker', 'drop', 'reject', 'reset', 'freeze-disk'].includes(event.kind);
-  return isolates && event.seconds > HARMLESS_OUTAGE_SECONDS ? event.brokerIds : [];
+  return isolates && event.seconds! > HARMLESS_OUTAGE_SECONDS ? event.brokerIds! : [];
 }
 
 /** The partitions that may lose records with `acks=1` in a step of `events`, given their leaders before the step. */
-export function partitionsAtRisk(partitions, events) {
+export function partitionsAtRisk(
+  partitions: Record<string, { leader: number }>,
+  events: (Pick<PlacedEvent, 'kind' | 'seconds' | 'brokerIds'> & { node?: { role: string } | undefined })[],
+) {
   const outages = events.filter(
     ({ kind, node }) => !['clock-jump', 'pause-supervisor'].includes(kind) && node !== undefined,
   );
   // Harmless outages of a broker and of a controller can add up to one that ends the broker's session.
-  const hitsController = outages.some(({ node }) => node.role === 'controller');
+  const hitsController = outages.some(({ node }) => node!.role === 'controller');
   return Object.keys(partitions).filter((name) => {
-    const leads = ({ brokerIds = [] }) => brokerIds.includes(partitions[name].leader);
+    const leads = ({ brokerIds = [] }: Pick<PlacedEvent, 'brokerIds'>) => brokerIds.includes(partitions[name]!.leader);
     if (hitsController && outages.some(leads)) return true;
     return events.some((event) => EVENTS[event.kind].mayLoseAcks1({ ...event, isLeader: leads(event) }));
   });

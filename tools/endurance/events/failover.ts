@@ -2,28 +2,32 @@
 import { Agent } from 'node:https';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ACKS_1_TOPIC } from '../clients/workload.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { monitorOf } from '../cluster/milena.ts';
+import type { History } from '../history.ts';
 import { RECOVERY_TIMEOUT_MS, waitFor } from '../wait-for.ts';
+import type { Running } from './events.ts';
 
 /** The default of `broker.fast.fencing.backoff.ms`. */
 const FENCING_BACKOFF_MS = 60_000;
 const POLL_MS = 50;
 const TOPIC = 'created-in-outage';
 
-const leadsAcks1 = ({ partitions }, id) =>
+const leadsAcks1 = ({ partitions }: Cluster, id: number) =>
   Object.entries(partitions).some(([name, { leader }]) => leader === id && name.startsWith(`${ACKS_1_TOPIC}-`));
 
 /** When a controller last logged that it fences this broker. The same metadata records elect the new leaders. */
-const lastFencedAt = (history, id) =>
+const lastFencedAt = (history: History, id: number) =>
   history.of('warning').findLast(({ message }) => message.startsWith(`fencing a broker {"broker":${id},`))?.at ?? 0;
 
 /** Waits until no earlier step excludes the machine from fast fencing (docs/operate/hung-brokers.md). */
-function waitUntilFastFencingApplies({ cluster, history, node }) {
+function waitUntilFastFencingApplies({ cluster, history, node }: Running<'failover'>) {
   return waitFor(async () => {
     const fenced = node.ids.find((id) => lastFencedAt(history, id) > Date.now() - FENCING_BACKOFF_MS);
     if (fenced !== undefined) return `a controller has just fenced broker ${fenced}`;
     const { text } = await cluster.operator.request(`${monitorOf(node)}/metrics`);
-    const consents = (id) => new RegExp(`^milena_broker_fast_fencing_allowed{.*node_id="${id}".*} 1$`, 'm').test(text);
+    const consents = (id: number) =>
+      new RegExp(`^milena_broker_fast_fencing_allowed{.*node_id="${id}".*} 1$`, 'm').test(text);
     const id = node.ids.find((each) => !leadsAcks1(cluster, each) && !consents(each));
     return id === undefined ? undefined : `broker ${id} has no writes with acks=1, but does not allow fast fencing`;
   });
@@ -34,15 +38,16 @@ function waitUntilFastFencingApplies({ cluster, history, node }) {
  * when the controller fences the broker, and `ms` with the gateway's first response in which the broker leads nothing
  * and every partition has a leader.
  */
-async function killAndMeasure({ cluster, history, node, note }) {
+async function killAndMeasure({ cluster, history, node, note }: Running<'failover'>) {
   const agent = new Agent({ keepAlive: true });
   async function leaderCounts() {
     const { brokers } = await cluster.callGateway('BrokerService/ListBrokers', agent);
-    return new Map(brokers.map(({ brokerId, leaderCount = 0 }) => [brokerId, leaderCount]));
+    return new Map(brokers!.map(({ brokerId, leaderCount = 0 }) => [brokerId, leaderCount]));
   }
-  const total = (counts) => [...counts.values()].reduce((sum, count) => sum + count, 0);
+  const total = (counts: Map<number | undefined, number>) =>
+    [...counts.values()].reduce((sum, count) => sum + count, 0);
   const before = await leaderCounts();
-  const pending = new Map(node.ids.filter((id) => before.get(id) > 0).map((id) => [id, leadsAcks1(cluster, id)]));
+  const pending = new Map(node.ids.filter((id) => before.get(id)! > 0).map((id) => [id, leadsAcks1(cluster, id)]));
   const at = Date.now();
   const stopped = node.stop('SIGKILL');
   while (pending.size > 0) {
@@ -64,7 +69,7 @@ async function killAndMeasure({ cluster, history, node, note }) {
   await stopped;
 }
 
-export async function failover(event) {
+export async function failover(event: Running<'failover'>) {
   const { cluster, node } = event;
   await waitUntilFastFencingApplies(event);
   await killAndMeasure(event);

@@ -2,29 +2,33 @@
 import { once } from 'node:events';
 import { globSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+
 import { join } from 'node:path';
+import { portOf } from '../../conformance/harness/port-of.ts';
 import { expect } from '../../conformance/harness/process.ts';
 import { LARGE_TOPIC, TOPICS } from '../clients/workload.ts';
 import { clusterFile } from '../cluster/cluster-file.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Node } from '../cluster/node.ts';
+import type { Running } from './events.ts';
 
 const ROLLING_RESTART_TIMEOUT_MS = 600_000;
 
-async function restart(node) {
+async function restart(node: Node) {
   await node.stop('SIGTERM');
   node.start();
 }
 
 /** docs/operate/rolling-upgrade.md. The nodes are children of this process, so `--exec` sends it a request. */
-async function restartWithCli({ nodes, operator, directory }) {
-  const restarted = [];
+async function restartWithCli({ nodes, operator, directory }: Cluster) {
+  const restarted: string[] = [];
   const server = createServer((request, response) => {
-    const node = nodes.find(({ name }) => request.url === `/${name}`);
+    const node = nodes.find(({ name }) => request.url === `/${name}`)!;
     restarted.push(node.name);
     void restart(node).then(() => response.end());
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = server.address() as AddressInfo;
+  const port = portOf(server);
   const exec = `"${process.execPath}" -e 'fetch("http://127.0.0.1:${port}/{host}")'`;
   const args = ['--exec', exec, '--timeout', '120s', '--state-file', join(directory, 'rolling-restart.json')];
   await operator
@@ -35,7 +39,7 @@ async function restartWithCli({ nodes, operator, directory }) {
 }
 
 /** Apache Kafka has no gateway, which `milena cluster rolling-restart` needs. */
-async function restartByHand(cluster) {
+async function restartByHand(cluster: Cluster) {
   const { leaderId } = await cluster.operator.describeQuorum();
   const controllers = cluster.withRole('controller').toSorted((a, b) => +(a.id === leaderId) - +(b.id === leaderId));
   for (const node of new Set([...controllers, ...cluster.nodes])) {
@@ -44,36 +48,37 @@ async function restartByHand(cluster) {
   }
 }
 
-export const rollingRestart = ({ cluster }) => (cluster.system.isMilena ? restartWithCli : restartByHand)(cluster);
+export const rollingRestart = ({ cluster }: Running<'rolling-restart'>) =>
+  (cluster.system.isMilena ? restartWithCli : restartByHand)(cluster);
 
 /** docs/security/certificate-rotation.md. */
-export async function rotateCertificates({ cluster }) {
+export async function rotateCertificates({ cluster }: Running<'rotate-certificates'>) {
   await cluster.operator.renewCertificates();
   for (const node of cluster.nodes) await cluster.system.install(node, '--overwrite');
 }
 
-export const rotatePassword = ({ cluster }) => cluster.operator.setPassword();
+export const rotatePassword = ({ cluster }: Running<'rotate-password'>) => cluster.operator.setPassword();
 
 /** docs/operate/maintenance-mode.md. The restart must not give the machine a leadership. */
-export async function maintenance({ cluster, node }) {
+export async function maintenance({ cluster, node }: Running<'maintenance'>) {
   const onMachine = (command: string, ...options: string[]) =>
     cluster.operator.milena(['broker', command, '--machine', node.name, ...options]);
   await onMachine('maintenance', '--wait');
   await onMachine('restart-check');
   await restart(node);
   await cluster.waitUntilHealthy();
-  const led = Object.keys(cluster.partitions).filter((name) => node.ids.includes(cluster.partitions[name].leader));
+  const led = Object.keys(cluster.partitions).filter((name) => node.ids.includes(cluster.partitions[name]!.leader));
   expect(led.length === 0, `${node.name} is in maintenance mode, but leads ${led.join(', ')}`);
   await onMachine('maintenance', '--off');
   await cluster.waitForPartitions(`are not led by ${node.name} again`, ({ leader, replicas: [preferred] }) => {
-    return leader === preferred || !node.ids.includes(preferred);
+    return leader === preferred || !node.ids.includes(preferred!);
   });
 }
 
 /** Moves all replicas of the largest topic to one broker of each machine, and lets a balance even that out. */
-export async function balance({ cluster, brokerIndex }) {
+export async function balance({ cluster, brokerIndex }: Running<'balance'>) {
   const brokers = cluster.withRole('broker').map(({ ids }) => ids[brokerIndex % ids.length]);
-  const assignments = Array.from({ length: TOPICS[LARGE_TOPIC].partitions }, (_, partition) => {
+  const assignments = Array.from({ length: TOPICS[LARGE_TOPIC]!.partitions }, (_, partition) => {
     const replicas = brokers.map((_id, index) => brokers[(index + partition) % brokers.length]);
     return `${partition}=${replicas}`;
   });
@@ -82,7 +87,7 @@ export async function balance({ cluster, brokerIndex }) {
 }
 
 /** "Change the number of brokers of a host" in docs/operate/production-deployment.md. */
-async function changeBrokerCount(cluster, node, count: number) {
+async function changeBrokerCount(cluster: Cluster, node: Node, count: number) {
   node.brokerCount = count;
   await cluster.operator.updateService(node, clusterFile(cluster));
   await cluster.system.install(node, '--overwrite');
@@ -91,11 +96,11 @@ async function changeBrokerCount(cluster, node, count: number) {
 }
 
 /** Removes the last broker of a machine, and adds an empty one. The whole machine has nowhere to move its replicas. */
-export async function decommission({ cluster, node }) {
+export async function decommission({ cluster, node }: Running<'decommission'>) {
   const { operator } = cluster;
   const { stderr } = await operator.milena(['broker', 'decommission', '--machine', node.name], { anyExit: true });
   expect(stderr.includes('INVALID_REPLICATION_FACTOR'), `the decommission of ${node.name} was not rejected: ${stderr}`);
-  const id = node.ids.at(-1);
+  const id = node.ids.at(-1)!;
   await operator.milena(['broker', 'decommission', `${id}`, '--wait']);
   await changeBrokerCount(cluster, node, node.ids.length - 1);
   for (const retired of globSync(`${node.logDirectoryOf(id)}.retired.*`)) rmSync(retired, { recursive: true });
@@ -104,7 +109,7 @@ export async function decommission({ cluster, node }) {
 }
 
 /** Creates, fills, grows and deletes a topic, and changes the configuration of the brokers and of a topic in use. */
-export async function changeTopics({ cluster: { operator } }) {
+export async function changeTopics({ cluster: { operator } }: Running<'change-topics'>) {
   const topic = 'scratch';
   await operator.milena(['topic', 'create', topic, '--partitions', '20']);
   await operator.milena(['config', 'set', 'topic', LARGE_TOPIC, 'index.interval.bytes=512', 'flush.messages=100']);

@@ -6,7 +6,8 @@ const HEIGHT = 130;
 const MARGIN = { left: 56, right: 12, top: 18, bottom: 22 };
 const COLOURS = ['#1d5fa8', '#b4451f', '#2e7d4f', '#7a4fa3'];
 
-export const escape = (text: string) => `${text}`.replaceAll(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
+export const escape = (text: string | number) =>
+  `${text}`.replaceAll(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
 
 /** Minutes and seconds, such as `12:05`. */
 export const clock = (ms: number) => `${Math.floor(ms / 60_000)}:${`${Math.floor(ms / 1000) % 60}`.padStart(2, '0')}`;
@@ -17,7 +18,7 @@ function roundUp(value: number) {
   return power * ([1, 2, 5].find((factor) => factor * power >= value) ?? 10);
 }
 
-function periodShapes({ type, title, from, healedAt, until }: Period, number: number, x) {
+function periodShapes({ type, title, from, healedAt, until }: Period, number: number, x: (at: number) => number) {
   const band = (kind: string, left: number, right: number) =>
     `<rect class="${kind}" x="${x(left)}" width="${x(right) - x(left)}" y="${MARGIN.top}" height="${HEIGHT - MARGIN.top - MARGIN.bottom}"><title>${escape(title)}</title></rect>`;
   if (type !== 'fault') return band(type, from, until);

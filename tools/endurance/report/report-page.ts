@@ -1,7 +1,7 @@
 // The result of a run as one HTML page that needs no other file.
 import type { Finding } from '../checks/finding.ts';
 import { ACKS_1_TOPIC } from '../clients/workload.ts';
-import type { History } from '../history.ts';
+import type { History, Entry } from '../history.ts';
 import type { Period } from '../run-step.ts';
 import { chart, clock, escape } from './chart.ts';
 
@@ -22,26 +22,27 @@ svg text { font-size: 11px; fill: #56606a } polyline { fill: none; stroke-width:
 .election { fill: #e4e7ea; background: #e4e7ea } .quiet { fill: #d9f0df; background: #d9f0df }
 p span { padding: .1em .5em }`;
 
-const table = (headings: string[], rows) =>
+const table = (headings: string[], rows: (string | number)[][]) =>
   `<table><tr>${headings.map((heading) => `<th>${heading}</th>`).join('')}</tr>
 ${rows.map((row) => `<tr>${row.map((cell) => `<td>${escape(cell)}</td>`).join('')}</tr>`).join('\n')}</table>`;
 
 const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
 
-function charts(history: History, time) {
+function charts(history: History, time: Parameters<typeof chart>[0]['time']) {
   const count = Math.min(POINTS_MAX, Math.ceil((time.until - time.from) / 2_000));
   const stepMs = (time.until - time.from) / count;
-  const fold = (entries, combine) => {
-    const values = new Array(count).fill(0);
+  const fold = <Item extends Entry>(entries: Item[], combine: (value: number, entry: Item) => number) => {
+    const values = new Array<number>(count).fill(0);
     for (const entry of entries) {
       const index = Math.floor((entry.at - time.from) / stepMs);
-      if (index >= 0 && index < count) values[index] = combine(values[index], entry);
+      if (index >= 0 && index < count) values[index] = combine(values[index]!, entry);
     }
     return values;
   };
-  const rate = (entries, amountOf = (_entry) => 1) =>
+  const rate = <Item extends Entry>(entries: Item[], amountOf = (_entry: Item) => 1) =>
     fold(entries, (sum, entry) => sum + (amountOf(entry) * 1000) / stepMs);
-  const slowest = (entries) => fold(entries, (ms, { at, sentAt }) => Math.max(ms, at - sentAt));
+  const slowest = (entries: Entry<'ack' | 'read'>[]) =>
+    fold(entries, (ms, { at, sentAt }) => Math.max(ms, at - sentAt));
   const acks = history.of('ack');
   const reads = history.of('read').filter(({ group }) => group !== 'audit');
   const all: { title: string; isLogarithmic?: boolean; series: Record<string, number[]> }[] = [
@@ -65,8 +66,8 @@ function charts(history: History, time) {
 }
 
 /** The most frequent messages, without the numbers and fields that make each one unique. */
-function commonMessages(entries) {
-  const patternOf = ({ message }) =>
+function commonMessages(entries: Entry<'error' | 'warning'>[]) {
+  const patternOf = ({ message }: { message: string }) =>
     message
       .replace(/ \{".*/, '')
       .replaceAll(/\d+/g, 'N')

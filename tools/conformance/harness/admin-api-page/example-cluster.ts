@@ -28,7 +28,9 @@ export async function createExamples(cluster: Cluster) {
   const member = startMember('kcat', { bootstrap: cluster.bootstrap, topic: 'orders', group: 'billing' });
   try {
     await until('the group billing to commit every record', 90_000, async () => {
-      const { offsets } = await call('GroupService/ListGroupOffsets', { parent: 'groups/billing' }).catch(() => ({}));
+      const { offsets } = await call('GroupService/ListGroupOffsets', { parent: 'groups/billing' }).catch(() => ({
+        offsets: undefined,
+      }));
       return offsets?.reduce((sum, { committedOffset }) => sum + Number(committedOffset), 0) === records;
     });
     await member.stop();

@@ -5,6 +5,8 @@ import { root } from '../cluster.ts';
 
 export const pagePath = 'docs/operate/admin-api.md';
 
+export type PageSection = ReturnType<typeof readPage>[number];
+
 /**
  * Returns the page's second-level sections that have `grpcurl` or `curl` commands in `sh` blocks. A command's `method`
  * is `Service/Method` if it calls one with grpcurl.
@@ -18,7 +20,7 @@ export function readPage() {
 
 function commandsIn(markdown: string) {
   return [...markdown.matchAll(/^ *```sh\n([^]*?)^ *```/gm)]
-    .flatMap(([, block]) => block.split(/(?<!\\)\n(?= *(?:grpcurl|curl|milena) )/))
+    .flatMap(([, block]) => block!.split(/(?<!\\)\n(?= *(?:grpcurl|curl|milena) )/))
     .map((text) => text.trim())
     .filter((text) => /^(grpcurl|curl) /m.test(text))
     .map((text) => ({ text, method: /grpcurl [^]* milena\.admin\.v1\.(\w+\/\w+)/.exec(text)?.[1] }));

@@ -1,5 +1,5 @@
 // A three-broker Apache Kafka cluster that keeps its data across clean shutdowns: 3.9 with ZooKeeper, or 4.x with KRaft.
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isOpen } from '../apache-kafka.ts';
@@ -7,10 +7,24 @@ import { kafka3ClassPath, kafkaClassPath } from '../prerequisites.ts';
 import { expect, run, until } from '../process.ts';
 import { reservePort, writeProperties } from '../properties.ts';
 
+/** Where a Kafka cluster stores its metadata. */
+export type MetadataMode = 'zookeeper' | 'kraft';
+
+interface KafkaNode {
+  id: number;
+  port: number;
+  saslPort: number;
+  controllerPort: number;
+  /** The path of the node's properties file. */
+  config: string;
+  /** The node's log directory. */
+  data: string;
+}
+
 const host = '127.0.0.1';
 const withinMs = 180_000;
 const javaOptions = ['-Xmx512m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
-const hasEnded = (child) => child.exitCode !== null || child.signalCode !== null;
+const hasEnded = (child: ChildProcess) => child.exitCode !== null || child.signalCode !== null;
 
 const commonProperties = {
   'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:SASL_PLAINTEXT',
@@ -27,13 +41,22 @@ const commonProperties = {
 };
 
 export class KafkaCluster {
-  #brokers = [];
-  #zookeeper;
+  readonly directory: string;
+  readonly mode: MetadataMode;
+  readonly nodes: readonly KafkaNode[];
+  readonly zookeeperPort: number;
+  readonly zookeeperAddress: string;
+  readonly bootstrap: string;
+  /** Listeners that require SCRAM-SHA-256 and enforce ACLs. */
+  readonly saslBootstrap: string;
+  readonly java: readonly string[];
+  #brokers: ChildProcess[] = [];
+  #zookeeper: ChildProcess | undefined;
 
   /**
    * Writes the configuration of a cluster in `directory`, on free ports. Data that `directory` already holds is used.
    */
-  static async open(directory: string, mode: 'zookeeper' | 'kraft') {
+  static async open(directory: string, mode: MetadataMode) {
     const nodes = [];
     for (const id of [1, 2, 3]) {
       const port = await reservePort();
@@ -46,20 +69,29 @@ export class KafkaCluster {
     return new KafkaCluster({ directory, mode, nodes, zookeeperPort: await reservePort() });
   }
 
-  constructor({ directory, mode, nodes, zookeeperPort }) {
+  constructor({
+    directory,
+    mode,
+    nodes,
+    zookeeperPort,
+  }: {
+    directory: string;
+    mode: MetadataMode;
+    nodes: readonly KafkaNode[];
+    zookeeperPort: number;
+  }) {
     this.directory = directory;
     this.mode = mode;
     this.nodes = nodes;
     this.zookeeperPort = zookeeperPort;
     this.zookeeperAddress = `${host}:${zookeeperPort}`;
     this.bootstrap = nodes.map(({ port }) => `${host}:${port}`).join(',');
-    /** Listeners that require SCRAM-SHA-256 and enforce ACLs. */
     this.saslBootstrap = nodes.map(({ saslPort }) => `${host}:${saslPort}`).join(',');
     this.java = [...javaOptions, '-cp', mode === 'kraft' ? kafkaClassPath() : kafka3ClassPath()];
     for (const node of nodes) writeProperties(node.config, this.#properties(node));
   }
 
-  #properties({ id, port, saslPort, controllerPort, data }) {
+  #properties({ id, port, saslPort, controllerPort, data }: KafkaNode) {
     const listeners = `PLAINTEXT://${host}:${port},SASL://${host}:${saslPort}`;
     const common = { ...commonProperties, listeners, 'advertised.listeners': listeners, 'log.dirs': data };
     if (this.mode === 'zookeeper') {
@@ -98,7 +130,7 @@ export class KafkaCluster {
     const format = [...this.java, 'kafka.tools.StorageTool', 'format', '-t', 'MkU3OEVBNTcwNTJENDM2Qg', '-c'];
     await Promise.all(unformatted.map(({ config }) => run('java', [...format, config], { timeoutMs: withinMs })));
     this.#brokers = this.nodes.map(({ id, config }) => this.#spawn(`server-${id}`, ['kafka.Kafka', config]));
-    await Promise.all(this.nodes.map(({ id, port }, at) => this.#listens(this.#brokers[at], `server-${id}`, port)));
+    await Promise.all(this.nodes.map(({ id, port }, at) => this.#listens(this.#brokers[at]!, `server-${id}`, port)));
   }
 
   /** Shuts the brokers down cleanly. All stop at once, because a combined node needs the quorum to shut down. */
@@ -114,7 +146,7 @@ export class KafkaCluster {
     await until('Apache Kafka to end', withinMs, () => all.every(hasEnded));
   }
 
-  #spawn(name: string, args) {
+  #spawn(name: string, args: readonly string[]) {
     const log = openSync(join(this.directory, `${name}.out`), 'w');
     const quiet = ['-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'];
     const child = spawn('java', [...quiet, ...this.java, ...args], { stdio: ['ignore', log, log] });
@@ -122,7 +154,7 @@ export class KafkaCluster {
     return child;
   }
 
-  #listens(child, name: string, port: number) {
+  #listens(child: ChildProcess, name: string, port: number) {
     return until(`${name} to start`, withinMs, () => {
       const log = () => readFileSync(join(this.directory, `${name}.out`), 'utf8').slice(-4_000);
       if (hasEnded(child)) expect(false, `${name} has ended\n${log()}`);

@@ -1,21 +1,19 @@
 // Acceptance of `milena adopt`: Apache Kafka writes, Milena adopts and writes more, and Kafka takes everything back.
 import { deepStrictEqual } from 'node:assert';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { kafkaTool } from '../clients/kafka-tools.ts';
 import { metadataOf } from '../clients/kcat.ts';
-import { Cluster, milena } from '../cluster.ts';
+import { Cluster, milena, type ClusterProcess } from '../cluster.ts';
 import { pageCommands } from '../page-commands.ts';
-import { expect, run, until } from '../process.ts';
-import { KafkaCluster } from './kafka-cluster.ts';
-import { changeMetadata, populate, readEverything, writeRecords } from './workload.ts';
+import { expect, run, until, type RunOptions } from '../process.ts';
+import { KafkaCluster, type MetadataMode } from './kafka-cluster.ts';
+import { changeMetadata, populate, readEverything, writeRecords, type ClusterContent } from './workload.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 
 const PAGE = 'migrate/from-apache-kafka.md';
 
 /** Runs the whole round trip. */
-export async function adoptAndUndo(mode: 'zookeeper' | 'kraft', note: (text: string) => void) {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-adoption-'));
+export async function adoptAndUndo(mode: MetadataMode, note: (text: string) => void) {
+  const directory = temporaryDirectory('milena-adoption');
   const kafka = await KafkaCluster.open(directory, mode);
   const adopted = adoptedCluster(kafka);
   try {
@@ -39,38 +37,37 @@ export async function adoptAndUndo(mode: 'zookeeper' | 'kraft', note: (text: str
     await expectQuota(kafka);
     await writeRecords(kafka, 'kafka-again');
     const last = await readEverything(kafka);
-    const plain = last.records.plain.length;
-    expect(plain === written.records.plain.length + 300, `topic plain has ${plain} records after Kafka wrote again`);
+    const plain = last.records.plain!.length;
+    expect(plain === written.records.plain!.length + 300, `topic plain has ${plain} records after Kafka wrote again`);
     note(`${count(before)} records adopted, ${count(written)} returned to Kafka, all at the same offsets`);
   } catch (error) {
-    throw new Error(`${error.message}\n${adopted.recentLog()}`, { cause: error });
+    throw new Error(`${error instanceof Error ? error.message : error}\n${adopted.recentLog()}`, { cause: error });
   } finally {
     await kafka.kill();
     await adopted.stop();
-    rmSync(directory, { recursive: true, force: true });
   }
 }
 
-const count = ({ records }) => Object.values(records).flat().length;
+const count = ({ records }: ClusterContent) => Object.values(records).flat().length;
 
-function adoptedCluster({ directory, nodes, bootstrap }) {
-  const processes = nodes.map(({ id }) => {
+function adoptedCluster({ directory, nodes, bootstrap }: KafkaCluster) {
+  const processes = nodes.map(({ id }): ClusterProcess => {
     const argv = [process.execPath, milena, ...commandOf(/^server/, { 'node-1': `node-${id}` })];
-    return { role: 'broker', id, argv, cwd: directory };
+    return { role: 'broker', id, listeners: {}, argv, cwd: directory };
   });
   return new Cluster({ ready: { bootstrap, processes }, data: directory, errors: [] });
 }
 
 /** Returns the arguments of the first command of the manual page that matches `pattern`. */
-function commandOf(pattern: RegExp, values) {
+function commandOf(pattern: RegExp, values: Record<string, string>) {
   const args = pageCommands(PAGE, values).find((each) => pattern.test(each.join(' ')));
   expect(args !== undefined, `the manual has no command that matches ${pattern}`);
   return args;
 }
 
 /** Runs a command of the manual page in the cluster's directory. */
-function manual({ directory, nodes, bootstrap }, pattern: RegExp, options = {}) {
-  const voters = nodes.map(({ id, controllerPort }) => [`kafka-${id}:9093`, `127.0.0.1:${controllerPort}`]);
+function manual({ directory, nodes, bootstrap }: KafkaCluster, pattern: RegExp, options: RunOptions = {}) {
+  const voters = nodes.map(({ id, controllerPort }) => [`kafka-${id}:9093`, `127.0.0.1:${controllerPort}`] as const);
   const args = commandOf(pattern, { ...Object.fromEntries(voters), 'kafka-1:9092': bootstrap, orders: 'plain' });
   return run(process.execPath, [milena, ...args], { cwd: directory, timeoutMs: 120_000, ...options });
 }
@@ -84,7 +81,7 @@ async function adopt(kafka: KafkaCluster) {
 /** Writes before and after a leader change, changes metadata, and stops the cluster. Returns what the cluster holds. */
 async function useMilena(kafka: KafkaCluster, adopted: Cluster) {
   await writeRecords(kafka, 'milena');
-  const leaderOf = async () => (await metadataOf(kafka.bootstrap, 'plain')).topics[0].partitions[0].leader;
+  const leaderOf = async () => (await metadataOf(kafka.bootstrap, 'plain')).topics[0]!.partitions[0]!.leader;
   const former = await leaderOf();
   adopted.signal('broker', former, 'SIGTERM');
   await adopted.exited('broker', former, 60_000);
@@ -101,14 +98,14 @@ async function useMilena(kafka: KafkaCluster, adopted: Cluster) {
 async function undo(kafka: KafkaCluster) {
   const { stdout } = await manual(kafka, /--undo(?!.*--execute)/);
   const lost = stdout.split('\n').filter((line) => /only in Milena|applies again|returns to|was raised/.test(line));
-  expect(lost.length === 1 && lost[0].includes('User:bob'), `the dry run must list only the new ACL:\n${stdout}`);
+  expect(lost.length === 1 && lost[0]!.includes('User:bob'), `the dry run must list only the new ACL:\n${stdout}`);
   await manual(kafka, /--undo.*--execute/);
   await manual(kafka, /--undo.*--execute/);
   const again = await manual(kafka, /^(?!.*--(undo|config)).*--execute/, { anyExit: true });
   expect(again.code === 1, 'a plan from before the undo was executed again');
 }
 
-async function expectQuota({ bootstrap }) {
+async function expectQuota({ bootstrap }: KafkaCluster) {
   const users = await kafkaTool('kafka-configs', bootstrap, '--describe', '--user', 'alice');
   expect(users.includes('producer_byte_rate=1048576'), `the quota is missing: ${users}`);
 }

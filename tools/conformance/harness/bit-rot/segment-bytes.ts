@@ -18,11 +18,21 @@ export function logBytes(directory: string) {
   return Buffer.concat(segmentsOf(directory).map((path) => readFileSync(path)));
 }
 
+/** A record batch in the segment file `path`, at the byte `position`. */
+export interface StoredBatch {
+  path: string;
+  position: number;
+  bytes: Buffer;
+  baseOffset: number;
+  nextOffset: number;
+  isClosed: boolean;
+}
+
 /** The batches of a replica whose headers are intact. `isClosed` is false in the active segment. */
 export function batchesIn(directory: string) {
   return segmentsOf(directory).flatMap((path, index, all) => {
     const file = readFileSync(path);
-    const batches = [];
+    const batches: StoredBatch[] = [];
     for (let position = 0; position < file.length;) {
       const bytes = file.subarray(position, position + 12 + file.readUInt32BE(position + 8));
       const baseOffset = Number(bytes.readBigInt64BE());
@@ -35,11 +45,11 @@ export function batchesIn(directory: string) {
 }
 
 /** Inverts the bits `mask` of byte `at` of a batch, in place. */
-export function flip({ path, position }, at: number, mask: number) {
+export function flip({ path, position }: Pick<StoredBatch, 'path' | 'position'>, at: number, mask: number) {
   const file = openSync(path, 'r+');
   const byte = Buffer.alloc(1);
   readSync(file, byte, 0, 1, position + at);
-  byte[0] ^= mask;
+  byte[0]! ^= mask;
   writeSync(file, byte, 0, 1, position + at);
   closeSync(file);
 }

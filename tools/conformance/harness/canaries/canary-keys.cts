@@ -21,4 +21,10 @@ function inForm(key: string, secret: string) {
 /** Every secret config key that a server accepts at startup, with a canary value in the required format. */
 const canaryKeys = new Map(keys.map((key, index) => [key, inForm(key, `${MARK}-${index}`)]));
 
-module.exports = { canaryKeys, MARK };
+/** What this module exports. */
+export interface CanaryKeys {
+  canaryKeys: Map<string, string>;
+  MARK: string;
+}
+
+module.exports = { canaryKeys, MARK } satisfies CanaryKeys;

@@ -1,17 +1,20 @@
 // Leaks a canary secret on purpose through every channel, to test the leak detector.
-import type { AddressInfo } from 'node:net';
 
-const { writeSync, openSync } = require('node:fs');
-const http2 = require('node:http2');
-const { connect } = require('node:net');
-const { devNull } = require('node:os');
-const { MARK } = require('./canary-keys.cts');
+import type { CanaryKeys } from './canary-keys.cts';
+
+const { writeSync, openSync }: typeof import('node:fs') = require('node:fs');
+const http2: typeof import('node:http2') = require('node:http2');
+const { connect }: typeof import('node:net') = require('node:net');
+const { devNull }: typeof import('node:os') = require('node:os');
+const { MARK }: CanaryKeys = require('./canary-keys.cts');
 
 process.stdout.write(`${MARK} output`);
 writeSync(2, `${MARK} log`);
 writeSync(openSync(devNull, 'w'), Buffer.from(`${MARK} file`));
 const server = http2.createServer().listen(0, '127.0.0.1', () => {
-  const { port } = server.address() as AddressInfo;
+  const address = server.address();
+  if (address === null || typeof address === 'string') throw new Error('the server has no port');
+  const { port } = address;
   connect(port, '127.0.0.1')
     .on('error', () => {})
     .end(`${MARK} socket`);

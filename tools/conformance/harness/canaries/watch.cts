@@ -1,15 +1,17 @@
 // Loaded by NODE_OPTIONS into every Node process of a conformance run. Sets canary values for the secrets that a Milena
 // process has not configured, and searches everything that the process writes for them, before TLS encryption.
-import type { Http2Stream } from 'node:http2';
 
-const fs = require('node:fs');
-const { join } = require('node:path');
-const { canaryKeys, MARK } = require('./canary-keys.cts');
+import type { Writable } from 'node:stream';
+import type { CanaryKeys } from './canary-keys.cts';
+
+const fs: typeof import('node:fs') = require('node:fs');
+const { join }: typeof import('node:path') = require('node:path');
+const { canaryKeys, MARK }: CanaryKeys = require('./canary-keys.cts');
 
 const directory = process.env.CONFORMANCE_CANARIES ?? '';
 const mark = Buffer.from(MARK);
 
-function search(way: string, written: string) {
+function search(way: string, written: unknown) {
   const bytes = ArrayBuffer.isView(written)
     ? Buffer.from(written.buffer, written.byteOffset, written.byteLength)
     : Buffer.from(String(written));
@@ -22,33 +24,45 @@ function search(way: string, written: string) {
   fs.appendFileSync(join(directory, 'found'), `${JSON.stringify(leak)}\n`);
 }
 
+/** Names the channel to which a call on `owner` with these arguments writes. */
+type WayOf = (owner: object, ...args: unknown[]) => string;
+
 /** Wraps `owner[name]` and searches the data that `pieces` extracts from the arguments of each call. */
-function watch(owner, name: string, wayOf, pieces) {
-  const original = owner[name];
-  owner[name] = function (...args) {
+function watch<Args extends unknown[]>(
+  owner: object,
+  name: string,
+  wayOf: WayOf,
+  pieces: (...args: Args) => unknown[],
+) {
+  const original: (...args: Args) => unknown = Reflect.get(owner, name);
+  Reflect.set(owner, name, function (this: object, ...args: Args) {
     for (const piece of pieces(...args)) search(wayOf(this, ...args), piece);
     return original.apply(this, args);
-  };
+  });
 }
 
-function watchStream(prototype, wayOf) {
-  watch(prototype, '_write', wayOf, (chunk) => [chunk]);
-  if (prototype._writev) watch(prototype, '_writev', wayOf, (chunks) => chunks.map(({ chunk }) => chunk));
+function watchStream(prototype: Writable, wayOf: WayOf) {
+  watch(prototype, '_write', wayOf, (chunk: unknown) => [chunk]);
+  if (prototype._writev)
+    watch(prototype, '_writev', wayOf, (chunks: { chunk: unknown }[]) => chunks.map(({ chunk }) => chunk));
 }
 
 function watchEverything() {
-  const wayOfFile = (_, file: string) => (file === 1 || file === 2 ? 'standard streams' : 'files');
+  const wayOfFile: WayOf = (_, file) => (file === 1 || file === 2 ? 'standard streams' : 'files');
   for (const name of ['write', 'writeSync', 'writeFile', 'writeFileSync'])
-    watch(fs, name, wayOfFile, (_, data) => [data]);
-  watchStream(require('node:net').Socket.prototype, ({ fd }) =>
-    fd === 1 || fd === 2 ? 'standard streams' : 'sockets',
+    watch(fs, name, wayOfFile, (_: unknown, data: unknown) => [data]);
+  const net: typeof import('node:net') = require('node:net');
+  const channels: typeof import('node:diagnostics_channel') = require('node:diagnostics_channel');
+  watchStream(net.Socket.prototype, (socket) =>
+    'fd' in socket && (socket.fd === 1 || socket.fd === 2) ? 'standard streams' : 'sockets',
   );
   // HTTP/2 writes to its socket without JavaScript, and its classes are not exported.
   for (const side of ['client', 'server'])
-    require('node:diagnostics_channel').subscribe(`http2.${side}.stream.created`, (message) => {
-      const { stream, headers } = message as { stream: Http2Stream; headers: object };
+    channels.subscribe(`http2.${side}.stream.created`, (message) => {
+      // Node's types do not know the message of each channel.
+      const { stream, headers } = message as { stream: Writable; headers: object };
       const wayOf = () => 'HTTP/2';
-      const asText = (fields) => [JSON.stringify(fields)];
+      const asText = (fields: unknown) => [JSON.stringify(fields)];
       if (side === 'client') search('HTTP/2', JSON.stringify(headers));
       watchStream(stream, wayOf);
       for (const name of ['respond', 'sendTrailers']) if (name in stream) watch(stream, name, wayOf, asText);

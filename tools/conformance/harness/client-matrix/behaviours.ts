@@ -1,33 +1,45 @@
 // The behaviours that every client is tested for. Each returns the text of its cell in the matrix.
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, until } from '../process.ts';
-import { Missing } from './conversation.ts';
+import type { Codec, GroupProtocol } from './actions.ts';
+import { Missing, type RunningClient } from './conversation.ts';
 
 const partitions = 3;
 const settleMs = 60_000;
-const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
+const codecs: Codec[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 
 const numbered = (prefix: string, count: number) => Array.from({ length: count }, (_, index) => `${prefix}-${index}`);
 
+/** The values that the clients have written, by topic. */
+export interface WrittenValues {
+  written: Map<string, string[]>;
+}
+
+/** A behaviour calls `atTheKill` when it is ready for a broker to be killed. */
+export interface BrokerFailure {
+  brokerIsBack: Promise<void>;
+  atTheKill: () => void;
+}
+
 /** Checks that `found` has exactly the written values, each once. */
-function sameValues(found, wanted: string[], what: string) {
+function sameValues(found: readonly string[], wanted: string[], what: string) {
   const missing = wanted.filter((value) => !found.includes(value));
   const strange = found.filter((value) => !wanted.includes(value));
   const summary = `${found.length} of ${wanted.length} read, missing ${missing.slice(0, 3)}, strange ${strange.slice(0, 3)}`;
   expect(found.length === wanted.length && missing.length + strange.length === 0, `${what}: ${summary}`);
 }
 
-async function createTopic(client) {
+async function createTopic(client: RunningClient) {
   await client.call('createTopic', { topic: client.name, partitions, replicas: 3 });
   await until('the topic to be listed', settleMs, async () => (await client.call('topics')).includes(client.name));
   return '';
 }
 
 /** Writes with each compression and reads all of it back. */
-async function compression(client, { written: writtenByTopic }) {
+async function compression(client: RunningClient, { written: writtenByTopic }: WrittenValues) {
   const topic = `${client.name}.codecs`;
   await client.call('createTopic', { topic, partitions: 1, replicas: 3 });
-  const written = [];
+  const written: string[] = [];
   const offered = [];
   for (const codec of codecs) {
     const values = numbered(codec, 20);
@@ -46,7 +58,7 @@ async function compression(client, { written: writtenByTopic }) {
 }
 
 /** Reads what all the others have written in every codec. */
-async function othersRecords(client, { written }) {
+async function othersRecords(client: RunningClient, { written }: WrittenValues) {
   const mine = written.get(`${client.name}.codecs`) ?? [];
   const missing = codecs.filter((codec) => !mine.some((value) => value.startsWith(codec)));
   if (missing.length > 0) throw new Missing(`it cannot read ${missing.join(', ')}`);
@@ -55,7 +67,7 @@ async function othersRecords(client, { written }) {
 }
 
 /** Two members split a topic, one leaves, and a later member resumes at the committed offsets. */
-async function groupOf(client, protocol: string) {
+async function groupOf(client: RunningClient, protocol: GroupProtocol) {
   const topic = `${client.name}.${protocol}`;
   const group = `${client.name}.${protocol}.group`;
   await client.call('createTopic', { topic, partitions, replicas: 3 });
@@ -65,13 +77,13 @@ async function groupOf(client, protocol: string) {
   await join('second');
   await until('both members to have partitions', settleMs, async () => {
     const counts = [(await state('first')).partitions, (await state('second')).partitions];
-    return Math.min(...counts) > 0 && counts[0] + counts[1] === partitions;
+    return Math.min(...counts) > 0 && counts[0]! + counts[1]! === partitions;
   });
   const early = numbered('early', 60);
   await client.call('write', { topic, values: early });
   const haveRead = (values: string[], ...members: string[]) =>
     until(`${members.join(' and ')} to read ${values.length} records`, settleMs, async () => {
-      const seen = new Set();
+      const seen = new Set<string>();
       for (const member of members) for (const value of (await state(member)).values) seen.add(value);
       return values.every((value) => seen.has(value));
     });
@@ -92,7 +104,7 @@ async function groupOf(client, protocol: string) {
   return '';
 }
 
-async function offsetsByTime(client) {
+async function offsetsByTime(client: RunningClient) {
   const topic = `${client.name}.times`;
   await client.call('createTopic', { topic, partitions: 1, replicas: 3 });
   await client.call('write', { topic, values: numbered('before', 10) });
@@ -105,7 +117,7 @@ async function offsetsByTime(client) {
   return '';
 }
 
-async function idempotence(client) {
+async function idempotence(client: RunningClient) {
   const topic = `${client.name}.idempotent`;
   await client.call('createTopic', { topic, partitions, replicas: 3 });
   const values = numbered('once', 200);
@@ -116,7 +128,7 @@ async function idempotence(client) {
 }
 
 /** One transaction is committed, one aborted, one committed by the same producer again; offsets are part of them. */
-async function transactions(client) {
+async function transactions(client: RunningClient) {
   const topic = `${client.name}.transactions`;
   const group = `${client.name}.transactions.group`;
   await client.call('createTopic', { topic, partitions: 1, replicas: 3 });
@@ -145,7 +157,7 @@ async function transactions(client) {
 }
 
 /** Admin operations. A client may support only some of them. */
-async function administration(client) {
+async function administration(client: RunningClient) {
   const topic = `${client.name}.administered`;
   await client.call('createTopic', { topic, partitions: 1, replicas: 3 });
   await client.call('write', { topic, values: numbered('old', 10) });
@@ -174,7 +186,8 @@ async function administration(client) {
     try {
       await perform();
     } catch (error) {
-      if (!(error instanceof Missing)) throw new Error(`${step}: ${error.message}`, { cause: error });
+      if (!(error instanceof Missing))
+        throw new Error(`${step}: ${error instanceof Error ? error.message : error}`, { cause: error });
       absent.push(step);
     }
   }
@@ -182,7 +195,7 @@ async function administration(client) {
 }
 
 /** Produces records one by one while a broker is killed and restarted. No acknowledged record is lost or duplicated. */
-async function brokerKilled(client, { brokerIsBack, atTheKill }) {
+async function brokerKilled(client: RunningClient, { brokerIsBack, atTheKill }: BrokerFailure) {
   const topic = `${client.name}.killed`;
   await client.call('createTopic', { topic, partitions, replicas: 3 });
   const write = (value: string, idempotent: boolean) => client.call('write', { topic, values: [value], idempotent });
@@ -213,8 +226,8 @@ export const behaviours = {
   alone: {
     'create topic': createTopic,
     compression,
-    'classic group': (client) => groupOf(client, 'classic'),
-    'KIP-848 group': (client) => groupOf(client, 'consumer'),
+    'classic group': (client: RunningClient) => groupOf(client, 'classic'),
+    'KIP-848 group': (client: RunningClient) => groupOf(client, 'consumer'),
     'offsets by time': offsetsByTime,
     'idempotent producer': idempotence,
     transactions,

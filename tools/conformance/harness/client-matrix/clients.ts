@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { root } from '../cluster.ts';
 import { goClient, kafkaClassPath, python, pythonClients } from '../prerequisites.ts';
 
+type Command = [program: string, args: string[]];
+
 const here = (...path: string[]) => join(import.meta.dirname, ...path);
 
 function versionIn(file: string, pattern: RegExp) {
@@ -16,26 +18,26 @@ const ofPython = (name: string, directory = name, shown = name) => ({
   name: directory,
   shown,
   version: pythonClients.find((each) => each.startsWith(`${name}==`))?.split('==')[1],
-  command: () => [python(), [here(directory, 'client.py')]],
+  command: (): Command => [python(), [here(directory, 'client.py')]],
 });
 const nodeFindings = (name: string, shown: string) => ({
   name,
   shown,
   version: versionIn(join(root, 'package.json'), new RegExp(`"${shown}": "([^"]+)"`)),
-  command: () => [process.execPath, [here(name, 'client.ts')]],
+  command: (): Command => [process.execPath, [here(name, 'client.ts')]],
 });
 const ofGo = (name: string, module: string) => ({
   name,
   shown: name,
   version: versionIn(here('go.mod'), new RegExp(`${module} v(\\S+)`)),
-  command: () => [goClient(name), []],
+  command: (): Command => [goClient(name), []],
 });
 
 const java = {
   name: 'java',
   shown: "Apache Kafka's Java clients",
   version: versionIn(here('..', 'kafka-tools', 'pom.xml'), /<version>(\d+\.\d+\.\d+)<\/version>/),
-  command: () => [
+  command: (): Command => [
     'java',
     ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath(), here('java', 'Client.java')],
   ],

@@ -73,7 +73,7 @@ function viaBufCurl({ grpc }: { grpc: string }): AdminCall {
     const { code, stdout, stderr } = await runBufCurl(grpc, `${adminPackage}.${method}`, ...args);
     if (code === 0) return JSON.parse(stdout);
     if (!stderr.trimStart().startsWith('{')) throw new AdminError(method, `exit ${code}`, stderr);
-    const failure = JSON.parse(stderr);
+    const failure: { code: string } & Parameters<typeof detailsOf>[0] = JSON.parse(stderr);
     throw new AdminError(method, codeName(failure.code), detailsOf(failure));
   };
 }

@@ -8,8 +8,8 @@ const retriable = /NOT_CONTROLLER|REQUEST_TIMED_OUT|LEADER_NOT_AVAILABLE|COORDIN
 
 /** Starts the load. `stop()` ends it and returns the created topics, the number of retries and the failures. */
 export function startAdminLoad(bootstrap: string) {
-  const created = [];
-  const failures = [];
+  const created: string[] = [];
+  const failures: string[] = [];
   let retries = 0;
   let isRunning = true;
   const attempt = (name: string) => {

@@ -102,6 +102,8 @@ export type AdminRequest<Method extends AdminMethod> = JsonValue<
   'request'
 >;
 export type AdminResponse<Method extends AdminMethod> = SparseJson<MessageShape<MethodByName[Method]['output']>>;
+/** A response with the fields that have default values, as the gateway's HTTP listener writes it. */
+export type FullAdminResponse<Method extends AdminMethod> = Json<MessageShape<MethodByName[Method]['output']>>;
 
 /** Calls a method of the admin API with JSON. Rejects with an `AdminError`. */
 export type AdminCall = <Method extends AdminMethod>(

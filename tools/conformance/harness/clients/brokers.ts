@@ -2,17 +2,20 @@
 import { join } from 'node:path';
 import { milena, type Cluster } from '../cluster.ts';
 import { run } from '../process.ts';
-import { propertiesModelledOn, reservePort, writeProperties } from '../properties.ts';
+import { propertiesModelledOn, reservePort, writeProperties, type Properties } from '../properties.ts';
 import { describeQuorum } from './controllers.ts';
 
 /** Path of a broker's server.properties. */
 export function brokerConfigOf(cluster: Cluster, id: number) {
   const { argv } = cluster.process('broker', id);
-  return argv[argv.indexOf('--config') + 1];
+  return argv[argv.indexOf('--config') + 1]!;
 }
 
 /** Configures, formats and starts a new broker modelled on broker `model`, with the config overrides `set`. */
-export async function addBroker(cluster: Cluster, { id, model, set = {} }) {
+export async function addBroker(
+  cluster: Cluster,
+  { id, model, set = {} }: { id: number; model: number; set?: Properties },
+) {
   const { argv, cwd, listeners: modelListeners } = cluster.process('broker', model);
   const modelConfig = brokerConfigOf(cluster, model);
   const config = join(cluster.data, `broker-${id}.properties`);

@@ -1,11 +1,12 @@
 // Checks of Milena's own Kafka client, through `milena produce` and `milena consume`, that any Kafka cluster must pass.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import type { Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { milena } from '../cluster.ts';
-import { expect, run, until } from '../process.ts';
+import { expect, run, until, type RunOptions, type RunResult } from '../process.ts';
 import { kafkajsSecurity } from '../secured/client-security.ts';
 import { produceLines, readAll } from './kcat.ts';
 
@@ -14,16 +15,19 @@ const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 /** The value of `connections.max.reauth.ms` that `checkReauthentication` expects. */
 export const SASL_SESSION_MS = 3_000;
 
+/** Runs a command of the CLI against one cluster. */
+export type ConnectedCli = (args: readonly string[], input?: RunOptions['input']) => Promise<RunResult>;
+
 /** Returns a function that runs a command of the CLI with these connection options. */
-export function cliWith(...connection: string[]) {
+export function cliWith(...connection: string[]): ConnectedCli {
   return (args, input) => run(process.execPath, [milena, ...args, ...connection], { input });
 }
 
-function expectSame(what: string, actual: string, expected) {
+function expectSame(what: string, actual: string, expected: string) {
   expect(actual === expected, `${what}: got\n${actual.slice(0, 1_000)}\ninstead of\n${expected.slice(0, 1_000)}`);
 }
 
-const sorted = (lines) => lines.split('\n').sort().join('\n');
+const sorted = (lines: string) => lines.split('\n').sort().join('\n');
 
 function kafkajsClient(bootstrap: string) {
   const retry = { retries: 30, maxRetryTime: 1_000 };
@@ -32,7 +36,7 @@ function kafkajsClient(bootstrap: string) {
 }
 
 /** librdkafka reads what the CLI writes, and the CLI reads what librdkafka writes, with every codec and acks setting. */
-async function checkCodecs(bootstrap: string, cli) {
+async function checkCodecs(bootstrap: string, cli: ConnectedCli) {
   await cli(['topic', 'create', 'codecs', '--partitions', '1']);
   const lines = (codec: string) => Array.from({ length: 100 }, (_, at) => `${at}-${codec.repeat(50)}\n`).join('');
   for (const [at, codec] of CODECS.entries()) {
@@ -46,7 +50,7 @@ async function checkCodecs(bootstrap: string, cli) {
 }
 
 /** Keys go to the partitions of the Java producer. A group resumes where it stopped, in responses that are cut off. */
-async function checkKeysAndGroup(bootstrap: string, cli) {
+async function checkKeysAndGroup(bootstrap: string, cli: ConnectedCli) {
   await cli(['topic', 'create', 'keys', '--partitions', '3']);
   const keys = Array.from({ length: 200 }, (_, at) => `${'é'.repeat(at % 5)}${at}`);
   const lines = keys.map((key) => `${key}:${'v'.repeat(10_000)}\n`).join('');
@@ -62,7 +66,7 @@ async function checkKeysAndGroup(bootstrap: string, cli) {
 }
 
 /** One producer aborts several transactions, and a single Fetch response contains them all. */
-async function checkTransactions(bootstrap: string, cli) {
+async function checkTransactions(bootstrap: string, cli: ConnectedCli) {
   const topic = 'transactions';
   await cli(['topic', 'create', topic, '--partitions', '1']);
   const producer = kafkajsClient(bootstrap).producer({ transactionalId: 'cli-records' });
@@ -77,7 +81,7 @@ async function checkTransactions(bootstrap: string, cli) {
   } finally {
     await producer.disconnect();
   }
-  const expectOutput = async (args: string[], numbers) => {
+  const expectOutput = async (args: string[], numbers: readonly number[]) => {
     const expected = numbers.map((number) => `committed-${number}\n`).join('');
     expectSame(`milena consume ${args.join(' ')}`, (await cli(['consume', topic, ...args])).stdout, expected);
   };
@@ -90,7 +94,7 @@ async function checkTransactions(bootstrap: string, cli) {
 }
 
 /** Short lines with a header are far larger as records than as input, and must be split into several batches. */
-async function checkBatchSize(_bootstrap, cli) {
+async function checkBatchSize(_bootstrap: string, cli: ConnectedCli) {
   await cli(['topic', 'create', 'small', '--partitions', '1', '--config', 'max.message.bytes=100000']);
   const lines = `${'x'.repeat(99_000)}\n${Array.from({ length: 20_000 }, (_, at) => `${at}\n`).join('')}`;
   await cli(['produce', 'small', '--header', `trace:${'0'.repeat(100)}`], lines);
@@ -98,7 +102,7 @@ async function checkBatchSize(_bootstrap, cli) {
 }
 
 /** A member that is interrupted while its output is blocked exits, and has committed what it printed. */
-async function checkBlockedOutput(bootstrap: string, cli) {
+async function checkBlockedOutput(bootstrap: string, cli: ConnectedCli) {
   const topic = 'blocked';
   await cli(['topic', 'create', topic, '--partitions', '1']);
   const lines = Array.from({ length: 6_000 }, (_, at) => `${`${at}`.padStart(100, '0')}\n`).join('');
@@ -112,7 +116,7 @@ async function checkBlockedOutput(bootstrap: string, cli) {
   // Lets the pipe fill up. The check also holds if it has not.
   await delay(1_000);
   member.kill('SIGINT');
-  const [code] = await once(member, 'exit');
+  const [code]: unknown[] = await once(member, 'exit');
   expect(code === 0, `the interrupted member exited with ${code}`);
   const printed = await text(member.stdout);
   const rest = (await cli(['consume', topic, '-g', topic, '--exit'])).stdout;
@@ -121,18 +125,18 @@ async function checkBlockedOutput(bootstrap: string, cli) {
 }
 
 /** A record that is larger than the pipe is finished if the reader resumes after the stop, and otherwise not committed. */
-async function checkBlockedLargeRecord(bootstrap: string, cli) {
+async function checkBlockedLargeRecord(bootstrap: string, cli: ConnectedCli) {
   const topic = 'blocked-large';
   await cli(['topic', 'create', topic, '--partitions', '1']);
   const [first, second] = ['a', 'b'].map((letter) => `${letter.repeat(900_000)}\n`);
-  await cli(['produce', topic], first + second);
+  await cli(['produce', topic], first! + second!);
   async function interruptedMember() {
     const options = { timeout: 60_000, killSignal: 'SIGKILL' as const };
     const member = spawn(process.execPath, [milena, 'consume', topic, '-g', topic, '-b', bootstrap], options);
     const exit = once(member, 'exit');
     await new Promise((resolve) => member.stdout.on('readable', resolve));
     member.kill('SIGINT');
-    return { stdout: member.stdout, stderr: text(member.stderr), code: exit.then(([code]) => code) };
+    return { stdout: member.stdout, stderr: text(member.stderr), code: exit.then(([code]: unknown[]) => code) };
   }
   const blocked = await interruptedMember();
   expect((await blocked.code) === 1, `the blocked member exited with ${await blocked.code}`);
@@ -141,13 +145,13 @@ async function checkBlockedLargeRecord(bootstrap: string, cli) {
   const resumed = await interruptedMember();
   // Long enough for a member that does not wait for its reader to exit.
   await delay(1_000);
-  expectSame('the output of the resumed member', await text(resumed.stdout), first);
+  expectSame('the output of the resumed member', await text(resumed.stdout), first!);
   expect((await resumed.code) === 0, `the resumed member exited with ${await resumed.code}`);
-  expectSame('the rest of the records', (await cli(['consume', topic, '-g', topic, '--exit'])).stdout, second);
+  expectSame('the rest of the records', (await cli(['consume', topic, '-g', topic, '--exit'])).stdout, second!);
 }
 
 /** A committed offset beyond the log end, as after a truncation, is reset also with `--exit`. */
-async function checkOffsetBeyondEnd(bootstrap: string, cli) {
+async function checkOffsetBeyondEnd(bootstrap: string, cli: ConnectedCli) {
   const topic = 'beyond';
   await cli(['topic', 'create', topic, '--partitions', '1']);
   await cli(['produce', topic], 'a\nb\n');
@@ -175,9 +179,9 @@ export async function checkRecords(bootstrap: string) {
 }
 
 /** A consumer outlives its SASL session. Without re-authentication it would lose its connections, and report that. */
-export async function checkReauthentication(cli, topic: string) {
+export async function checkReauthentication(cli: ConnectedCli, topic: string) {
   await cli(['topic', 'create', topic, '--partitions', '1']);
-  const slowly = async (stdin) => {
+  const slowly = async (stdin: Writable) => {
     stdin.write('before\n');
     await delay(2 * SASL_SESSION_MS);
     stdin.end('after\n');

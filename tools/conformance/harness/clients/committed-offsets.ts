@@ -7,8 +7,10 @@ import { kafkajsSecurity } from '../secured/client-security.ts';
 const { Kafka, logLevel } = kafkajs;
 const pollMs = 200;
 
+export type CommittedOffsets = ReturnType<typeof watchCommitted>;
+
 /** Starts polling the committed offsets of `group` for `topic`. Failed requests are retried. */
-export function watchCommitted({ bootstrap, topic, group }) {
+export function watchCommitted({ bootstrap, topic, group }: { bootstrap: string; topic: string; group: string }) {
   const kafka = new Kafka({
     ...kafkajsSecurity(),
     clientId: 'watcher',
@@ -17,18 +19,18 @@ export function watchCommitted({ bootstrap, topic, group }) {
     retry: { initialRetryTime: 50, maxRetryTime: 200, retries: 3 }, // its first request finds no broker without a retry
     requestTimeout: 3_000,
   });
-  const latest = new Map();
-  const backwards = [];
+  const latest = new Map<number, number>();
+  const backwards: { partition: number; from: number; to: number }[] = [];
   let responses = 0;
   let isStopped = false;
-  let problem;
+  let problem: Error | undefined;
 
   async function poll() {
     const admin = kafka.admin();
     try {
       await admin.connect();
       while (!isStopped) {
-        const [{ partitions }] = await admin.fetchOffsets({ groupId: group, topics: [topic] });
+        const { partitions } = (await admin.fetchOffsets({ groupId: group, topics: [topic] }))[0]!;
         responses += 1;
         for (const { partition, offset } of partitions) remember(partition, Number(offset));
         await delay(pollMs);
@@ -38,7 +40,7 @@ export function watchCommitted({ bootstrap, topic, group }) {
     }
   }
 
-  function remember(partition, offset: number) {
+  function remember(partition: number, offset: number) {
     const before = latest.get(partition) ?? -1;
     if (offset < before) backwards.push({ partition, from: before, to: offset });
     latest.set(partition, offset);

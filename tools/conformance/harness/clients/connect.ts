@@ -15,7 +15,17 @@ const topics = ['config', 'offset', 'status'];
  * Starts one worker of the group `connect`; every source task writes its records and their offsets in one transaction.
  * `set` adds to its configuration.
  */
-export async function startWorker({ bootstrap, directory, name, set = {} }) {
+export async function startWorker({
+  bootstrap,
+  directory,
+  name,
+  set = {},
+}: {
+  bootstrap: string;
+  directory: string;
+  name: string;
+  set?: Record<string, string>;
+}) {
   const config = join(directory, `${name}.properties`);
   const address = `http://${host}:${await reservePort()}`;
   const storage = topics.flatMap((topic) => [
@@ -47,11 +57,11 @@ export async function startWorker({ bootstrap, directory, name, set = {} }) {
   const java = ['java', '-Xmx512m', '-XX:TieredStopAtLevel=1', JAVA_WARNINGS_ONLY, '-cp', connectClassPath()];
   const worker = startProgram(`worker ${name}`, [...java, mainClass, config]);
 
-  const request = async (path: string, method = 'GET', body = undefined) => {
+  const request = async <Body = unknown>(path: string, method = 'GET', body?: object): Promise<Body | undefined> => {
     const response = await fetch(`${address}${path}`, {
       method,
       headers: { 'content-type': 'application/json' },
-      body: body === undefined ? undefined : JSON.stringify(body),
+      body: body === undefined ? null : JSON.stringify(body),
       signal: AbortSignal.timeout(30_000),
     });
     const text = await response.text();
@@ -66,7 +76,9 @@ export async function startWorker({ bootstrap, directory, name, set = {} }) {
     /** Waits until every task of a connector is running on some worker. Fails if one has failed. */
     isRunning: (connector: string) =>
       worker.until(`${connector} to run`, readyWithinMs, async () => {
-        const status = await request(`/connectors/${connector}/status`).catch(() => undefined);
+        const status = await request<{ tasks: { state: string }[] }>(`/connectors/${connector}/status`).catch(
+          () => undefined,
+        );
         const states = status?.tasks.map(({ state }) => state) ?? [];
         expect(!states.includes('FAILED'), JSON.stringify(status));
         return states.length > 0 && states.every((state) => state === 'RUNNING');

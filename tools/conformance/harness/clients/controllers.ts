@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { milena, milenaJson, root, type Cluster } from '../cluster.ts';
 import { kafkaClassPath } from '../prerequisites.ts';
 import { run, until } from '../process.ts';
-import { propertiesModelledOn, readProperties, reservePort, writeProperties } from '../properties.ts';
+import { propertiesModelledOn, readProperties, reservePort, writeProperties, type Properties } from '../properties.ts';
 import { javaSecurityFile, javaToolSecurity } from '../secured/client-security.ts';
+import type { CliOutputs } from './cli-outputs.ts';
 
 const host = '127.0.0.1';
 const main = join(root, 'dist', 'apps', 'controller-quorum', 'main.js');
@@ -28,19 +29,27 @@ export async function kafkaMetadataQuorum(bootstrap: string, { config, args }: {
 }
 
 /** Path of a controller's server.properties. */
-export const configOf = (cluster: Cluster, id) => {
+export const configOf = (cluster: Cluster, id: number) => {
   const { argv } = cluster.process('controller', id);
-  return argv[argv.indexOf('--config') + 1];
+  return argv[argv.indexOf('--config') + 1]!;
 };
 
+export type QuorumDescription = CliOutputs['quorum describe'];
+
 /** Describes the quorum, using the controllers `ids` as bootstrap servers. */
-export function describeQuorum(cluster: Cluster, ids) {
+export function describeQuorum(cluster: Cluster, ids: readonly number[]) {
   const addresses = ids.map((id) => cluster.listener('controller', id, 'CONTROLLER'));
   return milenaJson('quorum', 'describe', '--bootstrap-controller', addresses.join());
 }
 
 /** Waits until `accepts` returns true for the quorum description, and returns that description. */
-export function untilQuorum(what: string, cluster: Cluster, ids, accepts, timeoutMs = 60_000) {
+export function untilQuorum(
+  what: string,
+  cluster: Cluster,
+  ids: readonly number[],
+  accepts: (quorum: QuorumDescription) => boolean,
+  timeoutMs = 60_000,
+) {
   return until(what, timeoutMs, async () => {
     const quorum = await describeQuorum(cluster, ids).catch(() => undefined);
     return quorum !== undefined && accepts(quorum) ? quorum : undefined;
@@ -50,7 +59,10 @@ export function untilQuorum(what: string, cluster: Cluster, ids, accepts, timeou
 /**
  * Configures, formats and starts a new controller modelled on controller `model`. It is an observer until it is added.
  */
-export async function startJoiner(cluster: Cluster, { id, model, bootstrap, set = {} }) {
+export async function startJoiner(
+  cluster: Cluster,
+  { id, model, bootstrap, set = {} }: { id: number; model: number; bootstrap: readonly string[]; set?: Properties },
+) {
   const directory = join(cluster.data, `controller-${id}`);
   const config = join(directory, 'server.properties');
   const address = `${host}:${await reservePort()}`;
@@ -82,4 +94,5 @@ export async function startJoiner(cluster: Cluster, { id, model, bootstrap, set 
 }
 
 /** Directory id of a voter. */
-export const directoryOf = (quorum, id) => quorum.voters.find((voter) => voter.id === id)?.directoryId;
+export const directoryOf = (quorum: QuorumDescription, id: number) =>
+  quorum.voters.find((voter) => voter.id === id)?.directoryId;

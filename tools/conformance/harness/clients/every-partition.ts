@@ -6,7 +6,10 @@ const { Kafka, logLevel } = kafkajs;
 const timeoutMs = 120_000;
 
 /** Creates topics; the writer puts one record into each of their partitions, the reader counts all that are there. */
-export async function createRecords(bootstrap: string, { topics, partitionsPerTopic }) {
+export async function createRecords(
+  bootstrap: string,
+  { topics, partitionsPerTopic }: { topics: number; partitionsPerTopic: number },
+) {
   const kafka = new Kafka({ brokers: bootstrap.split(','), logLevel: logLevel.NOTHING, requestTimeout: timeoutMs });
   const names = Array.from({ length: topics }, (_, index) => `many-${index}`);
   const admin = kafka.admin();

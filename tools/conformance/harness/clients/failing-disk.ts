@@ -53,13 +53,13 @@ export class FailingDisk {
       .slice(0, -1)
       .map((line) => {
         const [pid, call, error, from, ...path] = line.split(' ');
-        return { pid: Number(pid), call, hasFailed: error !== '0', from: Number(from), path: path.join(' ') };
+        return { pid: Number(pid), call: call!, hasFailed: error !== '0', from: Number(from), path: path.join(' ') };
       });
   }
 }
 
 /** Simulates page cache eviction after a failed fsync by zeroing the unsynced bytes. Returns their number. */
-export function forget({ path, from }) {
+export function forget({ path, from }: { path: string; from: number }) {
   if (from < 0 || !existsSync(path) || !statSync(path).isFile()) return 0;
   const bytes = Math.max(0, statSync(path).size - from);
   const descriptor = openSync(path, 'r+');

@@ -9,7 +9,13 @@ const shownChars = 6_000;
 const opened = ['lang', 'util', 'net'].flatMap((name) => ['--add-opens', `java.base/java.${name}=ALL-UNNAMED`]);
 
 /** Copies `input` to `output` until killed. A job started with the same `directory` resumes where this one stopped. */
-export function startFlinkCopier({ bootstrap, input, output, directory, strategy }) {
+export function startFlinkCopier({
+  bootstrap,
+  input,
+  output,
+  directory,
+  strategy,
+}: Record<'bootstrap' | 'input' | 'output' | 'directory' | 'strategy', string>) {
   const java = ['-Xmx512m', '-XX:TieredStopAtLevel=1', ...opened, '-cp', flinkClassPath(), program];
   const child = spawn('java', [...java, bootstrap, input, output, directory, strategy], {
     stdio: ['ignore', 'ignore', 'pipe'],

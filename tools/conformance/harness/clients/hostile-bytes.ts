@@ -8,7 +8,7 @@ const int32 = (value: number) => {
   bytes.writeInt32BE(value | 0);
   return bytes;
 };
-const text = (value) => Buffer.from(value, 'latin1');
+const text = (value: string) => Buffer.from(value, 'latin1');
 const LIES = [-1, 0, 1, 7, 255, 65_535, 1 << 20, 90 << 20, 104_857_600, 104_857_601, 0x7fffffff, -0x80000000];
 
 /** Bytes with a few of them changed, and perhaps cut short. */
@@ -43,7 +43,10 @@ function lyingBody(random: SeededRandom) {
   return Buffer.concat(parts);
 }
 
-const KAFKA = [
+/** Generates the chunks that one connection sends. */
+type Attack = (random: SeededRandom) => Buffer[];
+
+const KAFKA: Attack[] = [
   (random) => [random.bytes(1 + random.below(2000))],
   (random) => [int32(random.pick(LIES)), random.bytes(random.below(3000))],
   (random) => [int32(1 + random.below(100 << 20)), kafkaRequest(random, random.bytes(random.below(200)))],
@@ -78,8 +81,8 @@ const CONTINUATION = 9;
 const begin = Buffer.concat([PREFACE, frame(SETTINGS, 0, 0, Buffer.alloc(0))]);
 
 /** Header fields as literals without indexing, HPACK's plainest form. */
-function fields(entries) {
-  const literal = (value) => Buffer.concat([Buffer.from([value.length]), text(value)]);
+function fields(entries: readonly (readonly [string, string])[]) {
+  const literal = (value: string) => Buffer.concat([Buffer.from([value.length]), text(value)]);
   return Buffer.concat(entries.flatMap(([name, value]) => [Buffer.from([0]), literal(name), literal(value)]));
 }
 
@@ -109,7 +112,7 @@ function message(random: SeededRandom) {
   return Buffer.concat([Buffer.from([random.chance(0.9) ? 0 : random.below(256)]), int32(length), bytes]);
 }
 
-const GRPC = [
+const GRPC: Attack[] = [
   (random) => [random.bytes(1 + random.below(2000))],
   (random) => [PREFACE.subarray(0, 1 + random.below(PREFACE.length))],
   () => [begin],
@@ -138,14 +141,14 @@ const GRPC = [
   () => [text('POST /milena HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\n12345')],
 ]; // prettier-ignore
 
-const HTTP = [
+const HTTP: Attack[] = [
   (random) => [random.bytes(1 + random.below(2000))],
   () => [text('GET /metrics HTTP/1.1\r\nHost: localhost\r\n')],
   () => [text('GET /metrics HTTP/1.1\r\nHost: localhost\r\nX: '), Buffer.alloc(60_000, 'y')],
   (random) => [text(`POST /milena.admin.v1.TopicService/ListTopics HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: ${random.pick(LIES)}\r\n\r\n{"pa`)],
   () => [text('POST /milena.admin.v1.TopicService/CreateTopic HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\nffffffff\r\n{}')],
   (random) => [text(`${random.pick(['GET', 'PUT', 'BREW', 'get', ''])} ${random.pick(['/', '*', '/../../etc/passwd', '/%00%ff', 'http://a/b'])} HTTP/${random.pick(['1.1', '1.0', '9.9'])}\r\nHost: localhost\r\n\r\n`)],
-  () => Array.from({ length: 30 }, (_, at) => text('GET /healthz HTTP/1.1\r\n'[at % 23])),
+  () => Array.from({ length: 30 }, (_, at) => text('GET /healthz HTTP/1.1\r\n'[at % 23]!)),
   () => {
     const body = '{"a":'.repeat(5000);
     return [text(`POST /milena.admin.v1.TopicService/ListTopics HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: ${body.length}\r\n\r\n${body}`)];
@@ -157,7 +160,7 @@ const HTTP = [
 
 const zkConnect = Buffer.concat([int32(44), int32(0), int32(0), int32(0), int32(10_000), Buffer.alloc(8), int32(16), Buffer.alloc(16)]); // prettier-ignore
 
-const ZOOKEEPER = [
+const ZOOKEEPER: Attack[] = [
   (random) => [random.bytes(1 + random.below(2000))],
   (random) => [int32(random.pick(LIES)), random.bytes(random.below(3000))],
   (random) => [text(random.pick(['ruok', 'srvr', 'stat', 'mntr', 'isro', 'conf', 'envi', 'dump', 'wchp', 'kill', 'zzzz']))],
@@ -170,14 +173,14 @@ const ZOOKEEPER = [
   (random) => Array.from({ length: 40 }, () => random.bytes(1)),
 ]; // prettier-ignore
 
-const BY_KIND = { kafka: KAFKA, grpc: GRPC, http: HTTP, zookeeper: ZOOKEEPER };
+const BY_KIND: Record<string, Attack[]> = { kafka: KAFKA, grpc: GRPC, http: HTTP, zookeeper: ZOOKEEPER };
 
 /** The kinds of port there are attacks for. */
 export const KINDS = Object.keys(BY_KIND);
 
 /** Plans the attack of one connection: the chunks to send, how long to stay open, and whether to end with a reset. */
-export function attackOn(kind, random) {
-  const pieces = random.pick(BY_KIND[kind])(random);
+export function attackOn(kind: string, random: SeededRandom) {
+  const pieces = random.pick(BY_KIND[kind]!)(random);
   return {
     pieces,
     pauseMs: random.chance(0.05) ? 20 : 0,

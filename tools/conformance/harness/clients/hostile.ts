@@ -10,11 +10,32 @@ import { parseArgs } from 'node:util';
 import { attackOn, KINDS } from './hostile-bytes.ts';
 import { seededRandom } from '../seeded-random.ts';
 
+/** A port to attack. `kind` is one of `KINDS`. */
+export interface AttackTarget {
+  kind: string;
+  host: string;
+  port: number;
+}
+
+type Outcome = 'connected' | 'refused' | 'broken';
+
 /**
  * Attacks the targets (`{ kind, host, port }`) in turn until there were that many connections, or the time is over; at most
  * `concurrency` connections are open at once.
  */
-export async function attack({ targets, connections = 10_000, concurrency = 100, seconds = 300, seed = 1 }) {
+export async function attack({
+  targets,
+  connections = 10_000,
+  concurrency = 100,
+  seconds = 300,
+  seed = 1,
+}: {
+  targets: readonly AttackTarget[];
+  connections?: number;
+  concurrency?: number;
+  seconds?: number;
+  seed?: number;
+}) {
   const random = seededRandom(seed);
   const endsAt = performance.now() + seconds * 1000;
   const started = performance.now();
@@ -23,7 +44,7 @@ export async function attack({ targets, connections = 10_000, concurrency = 100,
 
   async function worker() {
     while (begun < connections && performance.now() < endsAt) {
-      const { kind, host, port } = targets[begun % targets.length];
+      const { kind, host, port } = targets[begun % targets.length]!;
       begun += 1;
       counts[await once({ host, port }, attackOn(kind, random))] += 1;
     }
@@ -34,10 +55,13 @@ export async function attack({ targets, connections = 10_000, concurrency = 100,
 }
 
 /** Carries out one attack; resolves to how its connection went once it is closed on this side. */
-function once(target, { pieces, pauseMs, holdMs, ending, reads }) {
-  return new Promise((resolve) => {
+function once(
+  target: Omit<AttackTarget, 'kind'>,
+  { pieces, pauseMs, holdMs, ending, reads }: ReturnType<typeof attackOn>,
+) {
+  return new Promise<Outcome>((resolve) => {
     const socket = connect({ ...target, allowHalfOpen: true });
-    let outcome = 'refused';
+    let outcome: Outcome = 'refused';
     socket.on('error', () => {
       if (outcome === 'connected') outcome = 'broken';
     });
@@ -60,8 +84,8 @@ function once(target, { pieces, pauseMs, holdMs, ending, reads }) {
   });
 }
 
-function parseTarget(argument) {
-  const [, kind, host, port] = /^(\w+)=(.+):(\d+)$/.exec(argument) ?? [];
+function parseTarget(argument: string) {
+  const [, kind = '', host = '', port] = /^(\w+)=(.+):(\d+)$/.exec(argument) ?? [];
   if (!KINDS.includes(kind))
     throw new Error(`${argument}: expected <kind>=<host>:<port>, kind one of ${KINDS.join(', ')}`);
   return { kind, host: host.replace(/^\[(.*)\]$/, '$1'), port: Number(port) };

@@ -1,17 +1,20 @@
 // Every ISR that a partition has ever had, from the metadata log. Unlike polling, the log misses no short dip.
 import { milena } from '../cluster.ts';
 import { expect, run } from '../process.ts';
+import type { MetadataRecordLine } from './cli-outputs.ts';
 
 /**
  * Reads the metadata log in `logDirectory`, which must still begin at the creation of the cluster.
  * @returns In log order; `partition` is `TOPIC-INDEX`.
  */
-export async function isrHistory(logDirectory): Promise<{ offset: number; partition: string; isr: number[] }[]> {
+export async function isrHistory(
+  logDirectory: string,
+): Promise<{ offset: number; partition: string; isr: number[] }[]> {
   const { stdout } = await run(process.execPath, [milena, 'metadata', 'dump', logDirectory, '-o', 'ndjson']);
   const records = stdout
     .trim()
     .split('\n')
-    .map((line) => JSON.parse(line));
+    .map((line): MetadataRecordLine => JSON.parse(line));
   const topics = new Map(
     records.filter(({ type }) => type === 'TopicRecord').map(({ topicId, name }) => [topicId, name]),
   );
@@ -23,6 +26,6 @@ export async function isrHistory(logDirectory): Promise<{ offset: number; partit
   return changes.map(({ offset, topicId, partitionId, isr }) => ({
     offset,
     partition: `${topics.get(topicId)}-${partitionId}`,
-    isr,
+    isr: isr!,
   }));
 }

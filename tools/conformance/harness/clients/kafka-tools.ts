@@ -35,8 +35,10 @@ export const mainClasses = {
   'kafka-verifiable-producer': 'org.apache.kafka.tools.VerifiableProducer',
 };
 
+export type KafkaToolName = keyof typeof mainClasses;
+
 /** Runs a tool against `bootstrap` and returns its output. Rejects on a non-zero exit code. */
-export async function kafkaTool(name: string, bootstrap: string, ...args: string[]) {
+export async function kafkaTool(name: KafkaToolName, bootstrap: string, ...args: string[]) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath(), mainClasses[name]];
   const connection = ['--bootstrap-server', bootstrap, ...javaToolSecurity()];
   const { stdout } = await run('java', [...java, ...connection, ...args], { timeoutMs: 60_000 });
@@ -44,7 +46,16 @@ export async function kafkaTool(name: string, bootstrap: string, ...args: string
 }
 
 /** Has Java's clients copy `count` records of a partition in transactions; resolves when the last one is committed. */
-export function messageCopier(bootstrap: string, { input, partition, output, count, id }) {
+export function messageCopier(
+  bootstrap: string,
+  {
+    input,
+    partition,
+    output,
+    count,
+    id,
+  }: { input: string; partition: number; output: string; count: number; id: string },
+) {
   const options = {
     'broker-list': bootstrap,
     'input-topic': input,
@@ -61,7 +72,7 @@ export function messageCopier(bootstrap: string, { input, partition, output, cou
 }
 
 /** What `kafka-dump-log` prints of files, which need no running broker; rejects when it exits non-zero. */
-export async function dumpLog(files: string[], ...options: string[]) {
+export async function dumpLog(files: readonly string[], ...options: string[]) {
   const java = ['-Xmx256m', '-cp', kafkaClassPath(), 'org.apache.kafka.tools.DumpLogSegments'];
   const { stdout, stderr } = await run('java', [...java, '--files', files.join(','), ...options], {
     timeoutMs: 120_000,
@@ -76,6 +87,6 @@ export function table(text: string, column: string) {
   if (head < 0) throw new Error(`no column ${column} in:\n${text}`);
   return lines
     .slice(head + 1)
-    .filter((words) => words.length === lines[head].length)
-    .map((words) => Object.fromEntries(words.map((word, index) => [lines[head][index], word])));
+    .filter((words) => words.length === lines[head]!.length)
+    .map((words) => Object.fromEntries(words.map((word, index) => [lines[head]![index]!, word])));
 }

@@ -2,10 +2,11 @@
 //   node kafkajs-member.ts <bootstrap> <topic> <group>
 import kafkajs from 'kafkajs';
 import { kafkajsSecurity } from '../secured/client-security.ts';
+import type { MemberLine } from './group-member.ts';
 
 const { Kafka, logLevel } = kafkajs;
-const [bootstrap, topic, groupId] = process.argv.slice(2);
-const print = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
+const [bootstrap = '', topic = '', groupId = ''] = process.argv.slice(2);
+const print = (line: MemberLine) => process.stdout.write(`${JSON.stringify(line)}\n`);
 
 const kafka = new Kafka({
   ...kafkajsSecurity(),

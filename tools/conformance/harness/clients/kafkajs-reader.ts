@@ -9,12 +9,17 @@ import { kafkajsSecurity } from '../secured/client-security.ts';
 
 const { CompressionCodecs, CompressionTypes, Kafka, logLevel } = kafkajs;
 // kafkajs has only gzip built in.
-const codec = (compress, decompress) => () => ({ compress: ({ buffer }) => compress(buffer), decompress });
+const codec = (compress: Transform, decompress: Transform) => () => ({
+  compress: ({ buffer }: { buffer: Buffer }) => compress(buffer),
+  decompress,
+});
 CompressionCodecs[CompressionTypes.Snappy] = codec(snappy.compress, (bytes) => snappy.uncompress(bytes));
 CompressionCodecs[CompressionTypes.LZ4] = codec(lz4.compressFrame, (bytes) => lz4.decompressFrame(bytes));
 CompressionCodecs[CompressionTypes.ZSTD] = codec(promisify(zstdCompress), promisify(zstdDecompress));
 
-const [bootstrap, topic, count] = process.argv.slice(2);
+type Transform = (bytes: Buffer) => Promise<Buffer | string>;
+
+const [bootstrap = '', topic = '', count] = process.argv.slice(2);
 const kafka = new Kafka({
   ...kafkajsSecurity(),
   clientId: 'reader',
@@ -22,7 +27,7 @@ const kafka = new Kafka({
   logLevel: logLevel.NOTHING,
 });
 const consumer = kafka.consumer({ groupId: `reader-${process.pid}` });
-const offsets = [];
+const offsets: string[] = [];
 await consumer.connect();
 await consumer.subscribe({ topics: [topic], fromBeginning: true });
 consumer.on(consumer.events.CRASH, ({ payload }) => {

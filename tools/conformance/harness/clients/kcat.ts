@@ -2,10 +2,32 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { run } from '../process.ts';
+import { run, type RunOptions } from '../process.ts';
+
+/** A partition as `kcat -L -J` prints it. `leader` is -1 if there is none. */
+export interface KcatPartition {
+  partition: number;
+  leader: number;
+  replicas: { id: number }[];
+  isrs: { id: number }[];
+  error?: string;
+}
+
+/** The output of `kcat -L -J`. The `name` of a broker is its `host:port`. */
+export interface KcatMetadata {
+  controllerid: number;
+  brokers: { id: number; name: string }[];
+  topics: { topic: string; error?: string; partitions: KcatPartition[] }[];
+}
+
+/** A record as `readAll` returns it. */
+export type LogRow = [partition: number, offset: number, value: string];
+
+/** A record as `readTable` returns it. */
+export type TableRow = [offset: number, key: string, value: string | null];
 
 /** Cluster metadata as kcat prints it; `topics[].partitions[].{partition,leader,replicas[].id,isrs[].id}`. */
-export async function metadataOf(bootstrap: string, topic?: string) {
+export async function metadataOf(bootstrap: string, topic?: string): Promise<KcatMetadata> {
   const args = ['-b', bootstrap, '-L', '-J', '-m', '5', ...(topic === undefined ? [] : ['-t', topic])];
   const { stdout } = await run('kcat', args, { timeoutMs: 10_000 });
   return JSON.parse(stdout);
@@ -18,7 +40,7 @@ export async function metadataOf(bootstrap: string, topic?: string) {
 export async function produceLines(
   bootstrap: string,
   topic: string,
-  write,
+  write: RunOptions['input'],
   { codec = 'none', batchRecords = 10_000, timeoutMs = 300_000, isKeyed = false } = {},
 ) {
   const args = ['-b', bootstrap, '-P', '-t', topic, '-z', codec, '-X', 'enable.idempotence=true', '-X', 'acks=all'];
@@ -43,14 +65,14 @@ export async function produceLines(
 
 /** Everything a topic holds, as rows [partition, offset, value], read to the end of every partition. */
 export async function readAll(
-  bootstrap,
-  topic,
+  bootstrap: string,
+  topic: string,
   {
     timeoutMs = 300_000,
     configFile,
     launcher = [],
-  }: { timeoutMs?: number; configFile?: string; launcher?: string[] } = {},
-) {
+  }: { timeoutMs?: number; configFile?: string | undefined; launcher?: readonly string[] | undefined } = {},
+): Promise<LogRow[]> {
   const args = [
     ...(configFile === undefined ? [] : ['-F', configFile]),
     '-b',
@@ -74,7 +96,7 @@ export async function readAll(
     .filter((line) => line !== '')
     .map((line) => {
       const [partition, offset] = line.split(' ', 2);
-      return [Number(partition), Number(offset), line.slice(partition.length + offset.length + 2)];
+      return [Number(partition), Number(offset), line.slice(partition!.length + offset!.length + 2)];
     });
 }
 
@@ -89,12 +111,12 @@ export async function readTable(bootstrap: string, topic: string, { timeoutMs = 
     timeout: timeoutMs,
   });
   const ended = once(child, 'close');
-  const rows = [];
+  const rows: TableRow[] = [];
   for await (const line of createInterface({ input: child.stdout })) {
     const [offset, key, bytes, value] = line.split(' ');
-    rows.push([Number(offset), key, bytes === '-1' ? null : value]);
+    rows.push([Number(offset), key!, bytes === '-1' ? null : value!]);
   }
-  const [code, signal] = await ended;
+  const [code, signal]: unknown[] = await ended;
   if (code !== 0) throw new Error(`kcat ended with ${code ?? signal} while it read ${topic}`);
   return rows;
 }

@@ -4,7 +4,17 @@ import { python } from '../prerequisites.ts';
 import { run } from '../process.ts';
 
 /** Sends `rate` records a second for `seconds`; counts of `sent` and `failed`, milliseconds as `p50`, `p99` and `max`. */
-export async function measureLatency({ bootstrap, topic, rate, seconds }) {
+export async function measureLatency({
+  bootstrap,
+  topic,
+  rate,
+  seconds,
+}: {
+  bootstrap: string;
+  topic: string;
+  rate: number;
+  seconds: number;
+}): Promise<Record<'sent' | 'failed' | 'p50' | 'p99' | 'max', number> & { errors: string[] }> {
   const options = { bootstrap, topic, rate, seconds };
   const args = Object.entries(options).flatMap(([name, value]) => [`--${name}`, `${value}`]);
   const { stdout } = await run(python(), [join(import.meta.dirname, 'latency.py'), ...args], {

@@ -5,6 +5,32 @@ import { join } from 'node:path';
 import { expect, until } from '../process.ts';
 import { python } from '../prerequisites.ts';
 import { librdkafkaSecurity } from '../secured/client-security.ts';
+import type { LogRow } from './kcat.ts';
+
+/** The outcome of one record of the load. `sent` and `done` are milliseconds of the monotonic clock. */
+export type LoadRow = { value: string; sent: number; done: number } & (
+  | { error?: undefined; partition: number; offset: number }
+  | { error: string; partition?: undefined; offset?: undefined }
+);
+
+export interface LoadOptions {
+  bootstrap: string;
+  topic: string;
+  partitions: number;
+  /** The prefix of the values, which tells several loads apart. */
+  producer?: string;
+  /** Records per second. */
+  rate?: number;
+  keyBytes?: number;
+  seconds?: number;
+  /** librdkafka settings. */
+  set?: Record<string, string | number | boolean>;
+  /** Where the file of acknowledgements is written. */
+  directory: string;
+  launcher?: readonly string[];
+}
+
+export type Load = Awaited<ReturnType<typeof startLoad>>;
 
 /** Starts the load; `stop()` ends it, waits for every outcome and returns the rows. `launcher` is a command line that runs the load, such as nsenter. */
 export async function startLoad({
@@ -17,8 +43,8 @@ export async function startLoad({
   seconds = 3600,
   set = {},
   directory,
-  launcher = [] as string[],
-}) {
+  launcher = [],
+}: LoadOptions) {
   const acks = join(directory, `acks-${producer}.jsonl`);
   const script = join(import.meta.dirname, 'load.py');
   const args = [
@@ -50,7 +76,7 @@ export async function startLoad({
     readFileSync(acks, 'utf8')
       .split('\n')
       .slice(0, -1)
-      .map((line) => JSON.parse(line));
+      .map((line): LoadRow => JSON.parse(line));
   return {
     rows,
     /** What its client has logged. */
@@ -73,10 +99,10 @@ export async function startLoad({
 }
 
 /** No acknowledged record lost, none twice, each producer's records of a partition in the order sent. Returns a summary. */
-export function verifyLoad(rows, log) {
+export function verifyLoad(rows: readonly LoadRow[], log: readonly LogRow[]) {
   const acknowledged = rows.filter((row) => row.error === undefined);
-  const seen = new Map();
-  const last = new Map();
+  const seen = new Map<string, string>();
+  const last = new Map<string, number>();
   for (const [partition, offset, value] of log) {
     expect(!seen.has(value), `${value} stands twice: ${seen.get(value)} and ${partition}@${offset}`);
     seen.set(value, `${partition}@${offset}`);

@@ -2,9 +2,11 @@
 // HTTP through the gateway. They retry retriable errors and record what was acknowledged. Each topic has one writer and
 // every value is unique, so the expected final state is known.
 import { setTimeout as delay } from 'node:timers/promises';
+import { inspect } from 'node:util';
 import kafkajs from 'kafkajs';
 import { adminCallers, AdminError } from './admin-callers.ts';
 import { kafkajsSecurity } from '../secured/client-security.ts';
+import type { MetadataRecordLine } from './cli-outputs.ts';
 
 const { ConfigResourceTypes, Kafka, logLevel } = kafkajs;
 const triesMax = 200;
@@ -24,14 +26,30 @@ const exists = /TOPIC_ALREADY_EXISTS|already exists/;
 const unknown = /UNKNOWN_TOPIC_OR_PARTITION|does not host this topic/;
 const invalid = /INVALID_REPLICATION_FACTOR|[Rr]eplication.factor/;
 
+/** An error of kafkajs, of `fetch` or of the admin API. */
+interface Failure extends Error {
+  type?: string;
+  code?: string;
+  errors?: unknown[];
+}
+
+interface TopicAdmin {
+  create(topic: string, value: string, replicationFactor: number): Promise<unknown>;
+  alter(topic: string, value: string): Promise<unknown>;
+  delete(topic: string): Promise<unknown>;
+  connect(): Promise<void>;
+  close(): Promise<void>;
+}
+
 /** All messages of an error and its causes. */
-function detailsOf(error) {
-  if (error === undefined || error === null) return '';
+function detailsOf(thrown: unknown): string {
+  if (!(thrown instanceof Error)) return thrown === undefined || thrown === null ? '' : inspect(thrown);
+  const error: Failure = thrown;
   const own = `${error.name} ${error.type ?? ''} ${error.code ?? ''} ${error.message}${error instanceof AdminError ? error.details : ''}`;
   return [own, ...(error.errors ?? []).map(detailsOf), detailsOf(error.cause)].join(' ');
 }
 
-function kafkaAdmin(bootstrap: string) {
+function kafkaAdmin(bootstrap: string): TopicAdmin {
   const kafka = new Kafka({
     ...kafkajsSecurity(),
     clientId: 'writer',
@@ -42,17 +60,17 @@ function kafkaAdmin(bootstrap: string) {
     retry: { retries: 1, initialRetryTime: 50 },
   });
   const admin = kafka.admin();
-  const topicEntry = (topic: string, value, replicationFactor) => ({
+  const topicEntry = (topic: string, value: string, replicationFactor: number) => ({
     topics: [{ topic, numPartitions: 1, replicationFactor, configEntries: [{ name: 'retention.ms', value }] }],
     waitForLeaders: false,
   });
   return {
-    async create(topic: string, value, replicationFactor) {
+    async create(topic: string, value: string, replicationFactor: number) {
       // kafkajs returns false for TOPIC_ALREADY_EXISTS
       if (!(await admin.createTopics(topicEntry(topic, value, replicationFactor))))
         throw new Error('TOPIC_ALREADY_EXISTS');
     },
-    alter: (name: string, value) =>
+    alter: (name: string, value: string) =>
       admin.alterConfigs({
         validateOnly: false,
         resources: [{ type: ConfigResourceTypes.TOPIC, name, configEntries: [{ name: 'retention.ms', value }] }],
@@ -63,11 +81,11 @@ function kafkaAdmin(bootstrap: string) {
   };
 }
 
-function gatewayAdmin(http) {
+function gatewayAdmin(http: string): TopicAdmin {
   const call = adminCallers['JSON over HTTP']({ http });
   const named = (topic: string) => `topics/${topic}`;
   return {
-    create: (topic: string, value, replicationFactor) =>
+    create: (topic: string, value: string, replicationFactor: number) =>
       call('TopicService/CreateTopic', {
         topic: {
           name: named(topic),
@@ -76,7 +94,7 @@ function gatewayAdmin(http) {
           configs: { 'retention.ms': value },
         },
       }),
-    alter: (topic: string, value) =>
+    alter: (topic: string, value: string) =>
       call('TopicService/UpdateTopicConfigs', {
         name: named(topic),
         alterations: [{ key: 'retention.ms', operation: 'OPERATION_SET', value }],
@@ -87,23 +105,26 @@ function gatewayAdmin(http) {
   };
 }
 
-class Writer {
+/** Writes topics in sequence, and records what the cluster has acknowledged. */
+export class MetadataWriter {
+  readonly name: string;
+  readonly admin: TopicAdmin;
   /** Topics that must be there, with their `retention.ms`. */
-  present = new Map();
+  present = new Map<string, string>();
   /** Topics that must not exist, because they were deleted or their creation was rejected. */
-  absent = new Set();
+  absent = new Set<string>();
   /** Topics whose last operation has an unknown outcome, so they may or may not exist. */
-  unsure = new Set();
-  failures = [];
+  unsure = new Set<string>();
+  failures: string[] = [];
   /** The errors that caused retries, with counts. */
-  retries = new Map();
+  retries = new Map<string, number>();
   /** The longest wait for one response, in milliseconds. */
   slowestMs = 0;
   acknowledged = 0;
   #serial = 0;
   #isRunning = true;
 
-  constructor(name: string, admin) {
+  constructor(name: string, admin: TopicAdmin) {
     this.name = name;
     this.admin = admin;
   }
@@ -135,7 +156,7 @@ class Writer {
   /**
    * Retries until the operation succeeds. `done` matches the error of a retry whose earlier attempt had taken effect.
    */
-  async #insist(topic: string, done, operation) {
+  async #insist(topic: string, done: RegExp | undefined, operation: () => Promise<unknown>) {
     for (let tries = 0; tries < triesMax; tries += 1) {
       const startedMs = performance.now();
       try {
@@ -172,8 +193,11 @@ class Writer {
 }
 
 /** Starts a writer of each kind. `stop` ends them and returns their results. */
-export function startWriters({ bootstrap, gateway }) {
-  const writers = [new Writer('kafkajs', kafkaAdmin(bootstrap)), new Writer('http', gatewayAdmin(gateway))];
+export function startWriters({ bootstrap, gateway }: { bootstrap: string; gateway: string }) {
+  const writers = [
+    new MetadataWriter('kafkajs', kafkaAdmin(bootstrap)),
+    new MetadataWriter('http', gatewayAdmin(gateway)),
+  ];
   const work = Promise.all(writers.map((writer) => writer.run()));
   work.catch(() => {});
   return {
@@ -187,7 +211,7 @@ export function startWriters({ bootstrap, gateway }) {
 }
 
 /** The acknowledged writes that the `records` of a metadata image contradict. */
-export function brokenPromises(writers: Writer[], records) {
+export function brokenPromises(writers: readonly MetadataWriter[], records: readonly MetadataRecordLine[]) {
   const topics = new Set(records.filter(({ type }) => type === 'TopicRecord').map(({ name }) => name));
   const retention = new Map(
     records

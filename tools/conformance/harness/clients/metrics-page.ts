@@ -9,6 +9,14 @@ export async function monitorPage(address: string, path: string) {
   return { status: response.status, type: response.headers.get('content-type'), text: await response.text() };
 }
 
+/** A metric family as Prometheus' parser reports it. `labels` has the labels of each series. */
+export interface MetricFamily {
+  name: string;
+  type: string;
+  help: string;
+  labels: Record<string, string>[];
+}
+
 /**
  * Scrapes the metric families by name, as `{name, type, help, labels}`. Throws on Prometheus parser or linter errors.
  */
@@ -20,17 +28,17 @@ export async function scrape(address: string) {
   const families = stdout
     .split('\n')
     .filter((line) => line !== '')
-    .map((line) => JSON.parse(line));
+    .map((line): MetricFamily => JSON.parse(line));
   return { text, style: stderr, families: new Map(families.map((each) => [each.name, each])) };
 }
 
 /** The value of a series that has exactly these labels, as the text says. */
-export function valueOf(text: string, name: string, labels = {}) {
+export function valueOf(text: string, name: string, labels: Readonly<Record<string, string>> = {}) {
   for (const line of text.split('\n')) {
     const match = /^(\w+)(?:\{(.*)\})? (\S+)$/.exec(line);
     if (match === null || match[1] !== name) continue;
     const found = Object.fromEntries(
-      [...(match[2] ?? '').matchAll(/(\w+)="([^"]*)"/g)].map(([, key, value]) => [key, value]),
+      [...(match[2] ?? '').matchAll(/(\w+)="([^"]*)"/g)].map(([, key, value]) => [key!, value]),
     );
     if (Object.entries(labels).every(([key, value]) => found[key] === value)) return Number(match[3]);
   }

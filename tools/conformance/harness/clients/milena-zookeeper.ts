@@ -1,5 +1,9 @@
 // Milena's own ZooKeeper client, bundled from its sources, as brokers and controllers use it.
 import { join } from 'node:path';
+import type * as PacketSockets from '@milena/packet-sockets';
+import type { Platform } from '@milena/platform';
+import type * as Zookeeper from '@milena/zookeeper';
+import type * as ZookeeperDriver from '@milena/zookeeper-driver';
 import { build } from 'esbuild';
 import { root } from '../cluster.ts';
 
@@ -13,7 +17,19 @@ const exported = {
   'foundation/platform/src/index': ['silentLogger'],
 };
 
-let loaded;
+/** What the bundle of `exported` exports. */
+type Libs = Pick<typeof Zookeeper, 'callTo' | 'CREATOR_ACL' | 'parseConnectString'> &
+  Pick<typeof PacketSockets, 'createPacketConnector'> &
+  Pick<typeof ZookeeperDriver, 'pipelineCalls' | 'openZookeeperSession'> & {
+    nodeClock: Platform['clock'];
+    nodeTimers: Platform['timers'];
+    createNodeRandom: () => Platform['random'];
+    silentLogger: Platform['logger'];
+  };
+
+export type MilenaZookeeperClient = Awaited<ReturnType<typeof loadMilenaClient>>;
+
+let loaded: Promise<Libs> | undefined;
 
 /** Bundled once, for all cases that run at the time. */
 function loadLibs() {
@@ -21,7 +37,7 @@ function loadLibs() {
   return loaded;
 }
 
-async function bundle() {
+async function bundle(): Promise<Libs> {
   const contents = Object.entries(exported).map(([file, names]) => `export { ${names} } from './libs/${file}';`);
   const outfile = join(root, 'dist', 'conformance', 'zookeeper-client.mjs');
   await build({
@@ -48,19 +64,25 @@ export async function loadMilenaClient() {
   };
 
   /** `digest` is `user:password`; the rest are options of `openZookeeperSession`. */
-  function open(address: string, { digest, ...options }: { digest?: string; [option: string]: unknown } = {}) {
-    const events = [];
+  function open(
+    address: string,
+    { digest, ...options }: { digest?: string } & Partial<ZookeeperDriver.ZookeeperSessionOptions> = {},
+  ) {
+    const events: string[] = [];
+    const parsed = libs.parseConnectString(address);
+    if (!parsed.ok) throw new Error(`invalid ZooKeeper address: ${address}`);
     const session = libs.openZookeeperSession({
       platform,
       connector: libs.createPacketConnector(),
-      address: libs.parseConnectString(address).value,
+      address: parsed.value,
       timeoutMs: 18_000,
       credentials: digest === undefined ? [] : [{ scheme: 'digest', credentials: Buffer.from(digest) }],
       onWatchEvent: ({ type, path }) => events.push(`${type} ${path}`),
       onEnded: (why) => events.push(why),
       ...options,
     });
-    return { session, events, request: (call) => session.request(call) };
+    const request: typeof session.request = (call) => session.request(call);
+    return { session, events, request };
   }
   return { callTo, CREATOR_ACL, pipelineCalls, open };
 }

@@ -6,7 +6,15 @@ import { writeProperties } from '../properties.ts';
 const mainClass = 'org.apache.kafka.connect.mirror.MirrorMaker';
 
 /** Writes `properties` to `file`, and starts MirrorMaker with them. */
-export function startMirrorMaker({ file, properties, javaOptions }) {
+export function startMirrorMaker({
+  file,
+  properties,
+  javaOptions,
+}: {
+  file: string;
+  properties: Record<string, string>;
+  javaOptions: readonly string[];
+}) {
   writeProperties(file, properties);
   const java = ['java', ...javaOptions, JAVA_WARNINGS_ONLY, '-cp', mirrorMakerClassPath()];
   return startProgram('MirrorMaker', [...java, mainClass, file]);

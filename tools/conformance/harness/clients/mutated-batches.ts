@@ -5,8 +5,9 @@ import crc32 from '@node-rs/crc32';
 import lz4 from 'lz4-napi';
 import snappy from 'snappy';
 import { connectToBroker } from '../secured/connect-to-broker.ts';
+import { seededRandom, type SeededRandom } from '../seeded-random.ts';
 
-const codecs = [
+const codecs: ((records: Buffer) => Buffer)[] = [
   (records) => records,
   (records) => gzipSync(records),
   (records) => snappy.compressSync(records),
@@ -15,17 +16,10 @@ const codecs = [
 ];
 const headerBytes = 61;
 
-/** Numbers from 0 to `limit` - 1, the same for the same seed. */
-function seeded(seed) {
-  let state = seed >>> 0;
-  return (limit) => {
-    state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
-    return Math.floor((state / 2 ** 32) * limit);
-  };
-}
+type Below = SeededRandom['below'];
 
 /** One record of a few bytes; all its numbers are below 64, so that each varint is one byte of twice its value. */
-function record(index: number, below) {
+function record(index: number, below: Below) {
   const value = Buffer.from(`value ${below(1000)}`);
   const key = below(2) === 0 ? Buffer.from([1]) : Buffer.from([2, 107]);
   const headers = below(3) === 0 ? Buffer.from([2, 2, 104, 2, 120]) : Buffer.from([0]);
@@ -33,14 +27,14 @@ function record(index: number, below) {
   return Buffer.concat([Buffer.from([body.length * 2]), body]);
 }
 
-function corrupt(bytes: Buffer, below, from = 0) {
+function corrupt(bytes: Buffer, below: Below, from = 0) {
   for (let times = below(3); times > 0 && bytes.length > from; times -= 1) {
     bytes[from + below(bytes.length - from)] = below(2) === 0 ? below(16) : below(256);
   }
 }
 
 /** A batch with up to two changes before and two after compression, its header among them. */
-function mutatedBatch(below) {
+function mutatedBatch(below: Below) {
   const count = 1 + below(3);
   const codec = below(codecs.length);
   const plain = Buffer.concat(Array.from({ length: count }, (_, index) => record(index, below)));
@@ -54,7 +48,7 @@ function mutatedBatch(below) {
   header.writeBigInt64BE(BigInt(Date.now()), 35);
   header.fill(0xff, 43, 57);
   header.writeInt32BE(count, 57);
-  const batch = Buffer.concat([header, codecs[codec](plain)]);
+  const batch = Buffer.concat([header, codecs[codec]!(plain)]);
   if (below(2) === 0) corrupt(batch, below, below(4) === 0 ? 21 : headerBytes);
   batch.writeInt32BE(batch.length - 12, 8);
   batch.writeUInt32BE(crc32.crc32c(batch.subarray(21)), 17);
@@ -87,12 +81,22 @@ function produceFrame(topic: string, batch: Buffer) {
 }
 
 /** Sends `batches` mutated batches in sequence. Returns the number accepted and the record count that they declare. */
-export async function produceMutated({ bootstrap, topic, batches, seed }) {
+export async function produceMutated({
+  bootstrap,
+  topic,
+  batches,
+  seed,
+}: {
+  bootstrap: string;
+  topic: string;
+  batches: number;
+  seed: number;
+}) {
   const socket = await connectToBroker(bootstrap);
-  const below = seeded(seed);
+  const { below } = seededRandom(seed);
   const accepted = { batches: 0, records: 0 };
   let received = Buffer.alloc(0);
-  const responses = socket[Symbol.asyncIterator]();
+  const responses: AsyncIterator<Buffer, undefined> = socket[Symbol.asyncIterator]();
   for (let sent = 0; sent < batches; sent += 1) {
     const batch = mutatedBatch(below);
     socket.write(produceFrame(topic, batch));

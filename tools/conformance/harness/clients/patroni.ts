@@ -6,8 +6,18 @@ import { createPostgresDirectory, POSTGRES_SETTINGS, withoutRoot } from '../post
 import { patroniProgram, postgresPrograms } from '../prerequisites.ts';
 import { reservePort } from '../properties.ts';
 
+/** The fields of `GET /patroni` that cases read. */
+export interface PatroniStatus {
+  role?: string;
+  state?: string;
+  replication_state?: string;
+  sync_standby?: boolean;
+  cluster_unlocked?: boolean;
+  dcs_last_seen?: number;
+}
+
 /** Starts a member. `config` is the part of Patroni's configuration that all members share. */
-export async function startPatroni(name: string, config) {
+export async function startPatroni(name: string, config: { bootstrap?: object; [key: string]: unknown }) {
   const directory = createPostgresDirectory();
   const port = await reservePort();
   const api = `127.0.0.1:${await reservePort()}`;
@@ -36,9 +46,9 @@ export async function startPatroni(name: string, config) {
     output: agent.output,
     until: agent.until,
     /** The response of `GET /patroni`; an empty object while there is none. */
-    status: () =>
+    status: (): Promise<PatroniStatus> =>
       fetch(`http://${api}/patroni`, { signal: AbortSignal.timeout(10_000) })
-        .then((response) => response.json() as Promise<any>)
+        .then(async (response): Promise<PatroniStatus> => JSON.parse(await response.text()))
         .catch(() => ({})),
     /** Ends the agent and the server without a handover, as the loss of their machine does. */
     async kill() {

@@ -9,7 +9,18 @@ import { librdkafkaSecurity } from '../secured/client-security.ts';
  * Starts a pipeline with its own transactional ID. `records` is the maximum size of a transaction, and `set` adds
  * librdkafka settings. `stop()` ends it and returns its counters.
  */
-export async function startPipeline({ bootstrap, input, output, group, id, records = 100, set = {} }) {
+export async function startPipeline({
+  bootstrap,
+  input,
+  output,
+  group,
+  id,
+  records = 100,
+  set = {},
+}: Record<'bootstrap' | 'input' | 'output' | 'group' | 'id', string> & {
+  records?: number;
+  set?: Record<string, string | number | boolean>;
+}) {
   const options = Object.entries({
     bootstrap,
     input,
@@ -22,7 +33,7 @@ export async function startPipeline({ bootstrap, input, output, group, id, recor
   const args = [join(import.meta.dirname, 'pipeline.py'), ...options.flatMap(([name, value]) => [`--${name}`, value])];
   const child = spawn(python(), args, { stdio: ['ignore', 'pipe', 'pipe'] });
   const printed = { stdout: '', stderr: '' };
-  for (const name of ['stdout', 'stderr']) child[name].on('data', (chunk) => (printed[name] += chunk));
+  for (const name of ['stdout', 'stderr'] as const) child[name].on('data', (chunk) => (printed[name] += chunk));
   const describe = () => `${id} ${child.exitCode === null ? 'runs' : 'ended'}: ${printed.stderr.slice(-1500)}`;
   await until(`pipeline ${id} to start`, 60_000, () => {
     expect(child.exitCode === null, describe());
@@ -30,7 +41,7 @@ export async function startPipeline({ bootstrap, input, output, group, id, recor
   });
   return {
     describe,
-    async stop() {
+    async stop(): Promise<Record<'committed' | 'aborted' | 'restarts', number>> {
       child.kill('SIGTERM');
       await until(`pipeline ${id} to end`, 90_000, () => child.exitCode !== null);
       expect(child.exitCode === 0, describe());

@@ -3,11 +3,14 @@
 // can happen when a coordinator dies. The member then restarts consumption, as an application would.
 // node platformatic-member.ts <bootstrap> <topic> <group>
 import { setTimeout as delay } from 'node:timers/promises';
-import { Consumer, stringDeserializers } from '@platformatic/kafka';
+import { Consumer, stringDeserializers, type MessagesStream } from '@platformatic/kafka';
 import { platformaticSecurity } from '../secured/client-security.ts';
+import type { MemberLine } from './group-member.ts';
 
-const [bootstrap, topic, groupId] = process.argv.slice(2);
-const print = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
+const [bootstrap = '', topic = '', groupId = ''] = process.argv.slice(2);
+const print = (line: MemberLine) => process.stdout.write(`${JSON.stringify(line)}\n`);
+type Stream = MessagesStream<string, string, string, string>;
+
 let consumer: Consumer<string, string, string, string> | undefined;
 let isLeaving = false;
 
@@ -49,16 +52,16 @@ async function consume() {
   failed.catch(() => undefined);
   // The stream of a consumer that was closed while it joined fails before a promise could deliver it. Only the callback
   // comes early enough to add a listener.
-  const stream = await new Promise((resolve, reject) => {
+  const stream = await new Promise<Stream>((resolve, reject) => {
     consumer?.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' }, (error, created) => {
       if (error) reject(error);
-      else resolve(created?.on('error', reject));
+      else resolve(created!.on('error', reject));
     });
   });
   await Promise.race([failed, printAll(stream)]);
 }
 
-async function printAll(stream) {
+async function printAll(stream: Stream) {
   for await (const { partition, offset, value } of stream) print({ partition, offset: Number(offset), value });
 }
 

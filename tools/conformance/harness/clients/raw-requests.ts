@@ -49,7 +49,7 @@ export function responseIds(bytes: Buffer) {
 }
 
 /** Fetch v11 of partitions 0 to `partitions` - 1 from offset 0, for a response of at most `bytes`. */
-export function largeFetchRequest(correlationId: number, topic: string, partitions, bytes) {
+export function largeFetchRequest(correlationId: number, topic: string, partitions: number, bytes: number) {
   const limits = Buffer.concat([int32(-1), int32(0), int32(1), int32(bytes), Buffer.from([0]), int32(0), int32(-1)]);
   const wanted = Array.from({ length: partitions }, (_, partition) =>
     Buffer.concat([int32(partition), int32(-1), Buffer.alloc(8), Buffer.alloc(8, 0xff), int32(bytes)]),

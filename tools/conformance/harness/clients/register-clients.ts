@@ -1,8 +1,24 @@
 // Admin API clients that concurrently write and read a few keys, and record their history for a linearizability check.
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
+import type {
+  Operation,
+  SequentialModel,
+} from '../../../../libs/harness/simulation/src/linearizability/check-linearizable.ts';
+import type {
+  RegisterInput,
+  RegisterOutput,
+  registerModel,
+} from '../../../../libs/harness/simulation/src/linearizability/register-model.ts';
+import type {
+  TopicInput,
+  TopicOutput,
+  topicModel,
+} from '../../../../libs/harness/simulation/src/linearizability/topic-model.ts';
+import { random } from '../case-random.ts';
 import { adminPackage } from './admin-callers.ts';
 import { fetchFrom } from '../secured/client-security.ts';
+import type { AdminRequest, AdminResponse, AdminMethod } from './admin-messages.ts';
 
 const callTimeoutMs = 12_000;
 /** Pause of a client between two calls; with four of them a minute gives a key about a thousand operations. */
@@ -18,8 +34,37 @@ const rejections = new Set([
   'THROTTLING_QUOTA_EXCEEDED',
 ]);
 
+interface CallResult<Body> {
+  body?: Body;
+  reason?: string | undefined;
+  didNothing?: boolean;
+}
+
+interface Outcome<Output> extends Omit<CallResult<never>, 'body'> {
+  output: Output | undefined;
+}
+
+/** A key that clients write and read, with the model that its history must satisfy. */
+export interface RegisterKey<Input = TopicInput | RegisterInput, Output = TopicOutput | RegisterOutput> {
+  name: string;
+  model(models: {
+    topicModel: typeof topicModel;
+    registerModel: typeof registerModel;
+  }): SequentialModel<string, Input, Output>;
+  /** Chooses the next operation. */
+  draw(): Input;
+  isRead(input: Input): boolean;
+  perform(input: Input, gateway: string): Promise<Outcome<Output>>;
+}
+
+type History = Operation<TopicInput | RegisterInput, TopicOutput | RegisterOutput>[];
+
 /** Returns the response, or the Kafka error name and the gRPC code name. Undefined if there was no response. */
-async function call(gateway, method: string, request) {
+async function call<Method extends AdminMethod>(
+  gateway: string,
+  method: Method,
+  request: AdminRequest<Method>,
+): Promise<CallResult<AdminResponse<Method>>> {
   try {
     const response = await fetchFrom(gateway, `/${adminPackage}.${method}`, {
       method: 'POST',
@@ -27,19 +72,25 @@ async function call(gateway, method: string, request) {
       body: JSON.stringify(request),
       signal: AbortSignal.timeout(callTimeoutMs),
     });
-    const body = JSON.parse(await response.text());
+    const body: AdminResponse<Method> & { code?: string; details?: { value: string }[] } = JSON.parse(
+      await response.text(),
+    );
     if (response.ok) return { body };
     const details = (body.details ?? []).map(({ value }) => Buffer.from(value, 'base64').toString('latin1'));
     return {
       reason: details.map((text) => /[A-Z]+(?:_[A-Z]+)+/.exec(text)?.[0]).find((found) => found) ?? body.code,
     };
   } catch (error) {
-    return { didNothing: error.cause?.code === 'ECONNREFUSED' };
+    const cause = error instanceof Error ? error.cause : undefined;
+    return { didNothing: cause instanceof Error && 'code' in cause && cause.code === 'ECONNREFUSED' };
   }
 }
 
 /** The outcome of a call: an output, or else whether the call certainly had no effect. */
-function outcomeOf({ body, reason, didNothing }: { body?: unknown; reason?: string; didNothing?: boolean }, outputs) {
+function outcomeOf<Body, Output>(
+  { body, reason, didNothing }: CallResult<Body>,
+  outputs: { done: (body: Body) => NoInfer<Output>; rejected?: Record<string, NoInfer<Output>> },
+): Outcome<Output> {
   if (body !== undefined) return { output: outputs.done(body) };
   const output = outputs.rejected?.[reason ?? ''];
   if (output !== undefined) return { output };
@@ -47,14 +98,17 @@ function outcomeOf({ body, reason, didNothing }: { body?: unknown; reason?: stri
 }
 
 /** A topic name: created, deleted and described. */
-export function topicKey(name: string, { readConsistency }) {
+export function topicKey(
+  name: string,
+  { readConsistency }: { readConsistency: string },
+): RegisterKey<TopicInput, TopicOutput> {
   const resource = `topics/${name}`;
-  const missing = { UNKNOWN_TOPIC_OR_PARTITION: { type: 'missing' } };
-  const operations = {
+  const missing = { UNKNOWN_TOPIC_OR_PARTITION: { type: 'missing' } } as const;
+  const operations: Record<TopicInput, (gateway: string) => Promise<Outcome<TopicOutput>>> = {
     async create(gateway) {
       const topic = { name: resource, partitionCount: 1, replicationFactor: 1 };
       return outcomeOf(await call(gateway, 'TopicService/CreateTopic', { topic }), {
-        done: (body) => ({ type: 'created', topicId: body.topic.uid }),
+        done: (body) => ({ type: 'created', topicId: body.topic!.uid! }),
         rejected: { TOPIC_ALREADY_EXISTS: { type: 'exists' } },
       });
     },
@@ -66,39 +120,43 @@ export function topicKey(name: string, { readConsistency }) {
     },
     async describe(gateway) {
       return outcomeOf(await call(gateway, 'TopicService/GetTopic', { name: resource, readConsistency }), {
-        done: (body) => ({ type: 'described', topicId: body.topic.uid }),
+        done: (body) => ({ type: 'described', topicId: body.topic!.uid! }),
         rejected: missing,
       });
     },
   };
-  const inputs = ['create', 'delete', 'describe', 'describe'];
+  const inputs: TopicInput[] = ['create', 'delete', 'describe', 'describe'];
   return {
     name,
     model: ({ topicModel }) => topicModel,
-    draw: () => inputs[Math.floor(Math.random() * inputs.length)],
+    draw: () => random.pick(inputs),
     isRead: (input) => input === 'describe',
     perform: (input, gateway) => operations[input](gateway),
   };
 }
 
 /** A config key of an existing topic, which is set to unique values and read in one of two ways. */
-export function configKey(topic: string, key: string, { initial, readConsistency, read }) {
+export function configKey(
+  topic: string,
+  key: string,
+  { initial, readConsistency, read }: { initial: string; readConsistency: string; read: 'topic' | 'config' },
+): RegisterKey<RegisterInput, RegisterOutput> {
   let next = Number(initial);
   const name = `topics/${topic}/configs/${key}`;
-  const reads = {
+  const reads: Record<typeof read, (gateway: string) => Promise<Outcome<RegisterOutput>>> = {
     async topic(gateway) {
       const response = await call(gateway, 'TopicService/GetTopic', { name: `topics/${topic}`, readConsistency });
-      return outcomeOf(response, { done: (body) => ({ type: 'read', value: body.topic.configs[key] }) });
+      return outcomeOf(response, { done: (body) => ({ type: 'read', value: body.topic!.configs![key]! }) });
     },
     async config(gateway) {
       const response = await call(gateway, 'TopicService/GetTopicConfig', { name, readConsistency });
-      return outcomeOf(response, { done: (body) => ({ type: 'read', value: body.config.value }) });
+      return outcomeOf(response, { done: (body) => ({ type: 'read', value: body.config!.value! }) });
     },
   };
   return {
     name: `${name}, read by ${read}`,
     model: ({ registerModel }) => registerModel(initial),
-    draw: () => (Math.random() < 0.5 ? { type: 'read' } : { type: 'write', value: `${(next += 1)}` }),
+    draw: () => (random.chance(0.5) ? { type: 'read' } : { type: 'write', value: `${(next += 1)}` }),
     isRead: ({ type }) => type === 'read',
     async perform(input, gateway) {
       if (input.type === 'read') return reads[read](gateway);
@@ -113,16 +171,24 @@ export function configKey(topic: string, key: string, { initial, readConsistency
  * Starts `clientsPerKey` clients per key. Each makes one call at a time, and counts as a new client after an unknown
  * outcome. `stop()` returns each key's history for `checkLinearizable`, without the calls that certainly had no effect.
  */
-export function startRegisterClients({ gateways, keys, clientsPerKey }) {
+export function startRegisterClients({
+  gateways,
+  keys,
+  clientsPerKey,
+}: {
+  gateways: readonly string[];
+  keys: readonly RegisterKey[];
+  clientsPerKey: number;
+}) {
   let isRunning = true;
-  const histories = keys.map(() => []);
-  const failures = new Map();
-  const work = async (key, history) => {
+  const histories = keys.map((): History => []);
+  const failures = new Map<string, number>();
+  const work = async (key: RegisterKey, history: History) => {
     while (isRunning) {
-      await delay(pauseMs.min + Math.random() * (pauseMs.max - pauseMs.min));
+      await delay(pauseMs.min + random.next() * (pauseMs.max - pauseMs.min));
       const input = key.draw();
       const invokedAt = performance.now();
-      const gateway = gateways[Math.floor(Math.random() * gateways.length)];
+      const gateway = random.pick(gateways);
       const { output, didNothing, reason } = await key.perform(input, gateway);
       const returnedAt = performance.now();
       if (output === undefined) {
@@ -133,14 +199,14 @@ export function startRegisterClients({ gateways, keys, clientsPerKey }) {
       if (output === undefined) await delay(pauseAfterUnknownMs);
     }
   };
-  const all = keys.flatMap((key, index) => Array.from({ length: clientsPerKey }, () => work(key, histories[index])));
+  const all = keys.flatMap((key, index) => Array.from({ length: clientsPerKey }, () => work(key, histories[index]!)));
   return {
     /** Operations whose outcome is known. */
     known: () => histories.flat().filter(({ output }) => output !== undefined).length,
     async stop() {
       isRunning = false;
       await Promise.all(all);
-      return { histories: keys.map((key, index) => ({ key, operations: histories[index] })), failures };
+      return { histories: keys.map((key, index) => ({ key, operations: histories[index]! })), failures };
     },
   };
 }

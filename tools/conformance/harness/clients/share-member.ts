@@ -8,23 +8,21 @@ import { expect, until } from '../process.ts';
 const endsWithinMs = 30_000;
 const words = /^(given|accepted|failed) (\d+) (\d+) (.*)$/;
 
+export type ShareMember = ReturnType<typeof startShareMember>;
+
 /** `events` grows with `{ what, atMs, deliveries, value }`. */
-export function startShareMember({ bootstrap, topic, group }) {
+export function startShareMember({ bootstrap, topic, group }: { bootstrap: string; topic: string; group: string }) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath()];
   const program = join(import.meta.dirname, 'ShareMember.java');
   const child = spawn('java', [...java, program, bootstrap, topic, group], { stdio: ['ignore', 'pipe', 'pipe'] });
-  const member = {
-    events: [] as { what: string; atMs: number; deliveries: number; value: string }[],
-    output: '',
-    stop,
-    kill: () => child.kill('SIGKILL'),
-  };
+  const events: { what: string; atMs: number; deliveries: number; value: string }[] = [];
+  const member = { events, output: '', stop, kill: () => child.kill('SIGKILL') };
   const complain = (line: string) => (member.output = `${member.output}${line}\n`.slice(-3_000));
   createInterface({ input: child.stderr }).on('line', complain);
   createInterface({ input: child.stdout }).on('line', (line) => {
     const [, what, atMs, deliveries, value] = words.exec(line) ?? [];
     if (what === undefined) complain(line);
-    else member.events.push({ what, atMs: Number(atMs), deliveries: Number(deliveries), value });
+    else member.events.push({ what, atMs: Number(atMs), deliveries: Number(deliveries), value: value! });
   });
 
   async function stop() {

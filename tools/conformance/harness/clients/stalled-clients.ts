@@ -1,4 +1,5 @@
 // Clients that stall in the middle of a response or a request and keep the connection open.
+import type { Socket } from 'node:net';
 import { connectToBroker } from '../secured/connect-to-broker.ts';
 import { largeFetchRequest } from './raw-requests.ts';
 
@@ -17,7 +18,10 @@ export async function openConnections(bootstrap: string, count: number) {
 }
 
 /** Sends two large fetches, and never reads the responses. */
-export function stopReading(socket, { topic, partitions, bytes }) {
+export function stopReading(
+  socket: Socket,
+  { topic, partitions, bytes }: { topic: string; partitions: number; bytes: number },
+) {
   socket.pause();
   for (const id of [1, 2]) socket.write(largeFetchRequest(id, topic, partitions, bytes));
 }
@@ -25,7 +29,7 @@ export function stopReading(socket, { topic, partitions, bytes }) {
 const ZEROS = Buffer.alloc(64 * 1024);
 
 /** Announces a request of `announced` bytes, sends up to `sent` of them, and stalls. */
-export function stopWriting(socket, { announced, sent }) {
+export function stopWriting(socket: Socket, { announced, sent }: { announced: number; sent: number }) {
   const size = Buffer.alloc(4);
   size.writeInt32BE(announced);
   socket.write(size);

@@ -4,8 +4,15 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 
+/** The part of `@testcontainers/kafka` that is used here. The repository does not depend on the package. */
+interface KafkaModule {
+  KafkaContainer: new (image: string | undefined) => {
+    start(): Promise<{ getHost(): string; getMappedPort(port: number): number; stop(): Promise<unknown> }>;
+  };
+}
+
 const [directory = '', image, value = ''] = process.argv.slice(2);
-const { KafkaContainer } = createRequire(join(directory, 'package.json'))('@testcontainers/kafka');
+const { KafkaContainer }: KafkaModule = createRequire(join(directory, 'package.json'))('@testcontainers/kafka');
 
 const container = await new KafkaContainer(image).start();
 try {
@@ -19,7 +26,7 @@ try {
   const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
   await consumer.connect();
   await consumer.subscribe({ topic: 'orders', fromBeginning: true });
-  const consumed = await new Promise((resolve, reject) => {
+  const consumed = await new Promise<Buffer | null>((resolve, reject) => {
     consumer.run({ eachMessage: async ({ message }) => resolve(message.value) }).catch(reject);
   });
   console.log(`${consumed}`);

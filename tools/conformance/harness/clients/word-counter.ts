@@ -9,7 +9,12 @@ const program = join(import.meta.dirname, 'CountWords.java');
 const shownChars = 6_000;
 
 /** Starts an instance that keeps its stores in `directory`; `protocol` is `classic` or `streams`. */
-export function startWordCounter({ bootstrap, protocol, application, directory }) {
+export function startWordCounter({
+  bootstrap,
+  protocol,
+  application,
+  directory,
+}: Record<'bootstrap' | 'protocol' | 'application' | 'directory', string>) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', streamsClassPath(), program];
   const child = spawn('java', [...java, bootstrap, protocol, application, directory], { stdio: 'pipe' });
   const hasEnded = () => child.exitCode !== null || child.signalCode !== null;

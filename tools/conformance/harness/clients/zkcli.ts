@@ -9,14 +9,16 @@ const mainClass = 'org.apache.zookeeper.ZooKeeperMain';
 export const zookeeperMain = () => ['-Xmx128m', '-XX:TieredStopAtLevel=1', '-cp', zookeeperClassPath(), mainClass];
 
 /** Runs one command and gives everything printed; `code` is 0 or 1. */
-export async function zkCli(server, ...command: string[]) {
+export async function zkCli(server: string, ...command: string[]) {
   const args = [...zookeeperMain(), '-server', server, '-timeout', '10000', ...command];
   const { code, stdout, stderr } = await run('java', args, { anyExit: true, timeoutMs: 30_000 });
   return { code, text: stdout + stderr };
 }
 
+export type ZkCliSession = Awaited<ReturnType<typeof startZkCli>>;
+
 /** Starts a long-lived zkCli session. `events` are its watch events in order, as `type path`. */
-export async function startZkCli(servers, { timeoutMs = 6_000 } = {}) {
+export async function startZkCli(servers: string, { timeoutMs = 6_000 } = {}) {
   const args = [...zookeeperMain(), '-server', servers, '-timeout', `${timeoutMs}`];
   const child = spawn('java', args, { stdio: ['pipe', 'pipe', 'pipe'] });
   let text = '';
@@ -34,7 +36,7 @@ export async function startZkCli(servers, { timeoutMs = 6_000 } = {}) {
         .map(([, type, path]) => `${type} ${path}`);
     },
     get states() {
-      return [...text.matchAll(/WatchedEvent state:(\S+) type:None/g)].map(([, state]) => state);
+      return [...text.matchAll(/WatchedEvent state:(\S+) type:None/g)].map(([, state]) => state!);
     },
     /** Sends a command and waits until what it prints after it matches `pattern`. */
     async command(line: string, pattern: RegExp) {
@@ -56,9 +58,9 @@ export async function startZkCli(servers, { timeoutMs = 6_000 } = {}) {
 }
 
 /** Sends a four-letter word and returns the complete response. */
-export function fourLetters(address, word: string) {
+export function fourLetters(address: string, word: string) {
   const split = address.lastIndexOf(':');
-  return new Promise((resolve, reject) => {
+  return new Promise<string>((resolve, reject) => {
     const socket = connect(Number(address.slice(split + 1)), address.slice(0, split), () => socket.write(word));
     let response = '';
     socket.setTimeout(5_000, () => socket.destroy(new Error(`${word} got no response`)));

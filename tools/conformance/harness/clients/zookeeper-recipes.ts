@@ -23,6 +23,13 @@ export const startCuratorRecipes = (hosts: string) =>
     hosts,
   ]);
 
+/** The report of a recipe program, by recipe: how often it was done, and its slowest step. */
+export interface RecipeReport {
+  done: Record<string, number>;
+  complaints: string[];
+  longestMs: Record<string, number>;
+}
+
 /**
  * Starts a recipe program. `finish` returns `{ done, complaints, longestMs }`, with counts and slowest step by recipe.
  */
@@ -35,7 +42,7 @@ function start(command: string, args: string[]) {
   child.stderr.on('data', (chunk) => (complaint = `${complaint}${chunk}`.slice(-shownChars)));
   const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
   return {
-    async finish() {
+    async finish(): Promise<RecipeReport> {
       child.stdin.end();
       await until(`${command} to end`, endsWithinMs, hasEnded).catch((error) => {
         throw withDetails(error, complaint);

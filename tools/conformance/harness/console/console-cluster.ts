@@ -1,8 +1,8 @@
 // A cluster on which every page of the console has something to show.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { startCluster, type ClusterOptions, type Cluster } from '../cluster.ts';
+import { portOf } from '../port-of.ts';
 
 const SETTINGS = [
   'admin.docs.url=http://docs.example/milena',
@@ -19,7 +19,7 @@ export async function withConsoleCluster(options: ClusterOptions, work: (cluster
   // Records have trace ids only while tracing is on. This collector discards the spans.
   const collector = createServer((request, response) => request.resume().on('end', () => response.end()));
   await once(collector.listen(0, '127.0.0.1').unref(), 'listening');
-  const { port } = collector.address() as AddressInfo;
+  const port = portOf(collector);
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${port}` };
   const cluster = await startCluster({ gateways: 1, shims: 1, registries: 1, set: SETTINGS, env, ...options });
   try {

@@ -21,7 +21,7 @@ export async function openConsole(browser: Browser, baseUrl: string, options: Br
     ...options,
   });
   page.setDefaultTimeout(TIMEOUT_MS);
-  const problems = [];
+  const problems: string[] = [];
   let allowsFailedRequests = false;
   page.on('pageerror', (error) => problems.push(`uncaught ${error.stack}`));
   page.on('dialog', (dialog) => {
@@ -77,7 +77,7 @@ export async function openConsole(browser: Browser, baseUrl: string, options: Br
       await page.getByRole('dialog').waitFor({ state: 'detached' });
     },
     /** Runs `work`, during which requests may fail. Chromium logs each failed request as an error. */
-    async withFailedRequests(work) {
+    async withFailedRequests(work: () => Promise<unknown>) {
       allowsFailedRequests = true;
       await work();
       // Leaving the page ends its polling, and the requests that are in flight.
@@ -87,11 +87,14 @@ export async function openConsole(browser: Browser, baseUrl: string, options: Br
   };
 }
 
+/** A tab of `openConsole`. */
+export type ConsoleTab = Awaited<ReturnType<typeof openConsole>>;
+
 async function axeFindings(page: Page) {
   if (await page.evaluate('globalThis.axe === undefined'))
     await page.evaluate(readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'));
   const { violations }: AxeResults = await page.evaluate("axe.run({ resultTypes: ['violations'], preload: false })");
   return violations
     .filter(({ impact }) => impact === 'serious' || impact === 'critical')
-    .map(({ id, nodes }) => `axe ${id}: ${nodes[0].html.slice(0, 200)}\n${nodes[0].failureSummary}`);
+    .map(({ id, nodes }) => `axe ${id}: ${nodes[0]!.html.slice(0, 200)}\n${nodes[0]!.failureSummary}`);
 }

@@ -15,7 +15,7 @@ const FIND_OVERFLOWS = `[...document.querySelectorAll('html, .overlay, .modal, .
 export async function overflowsOnPhone(page: Page): Promise<string[]> {
   const viewport = page.viewportSize() ?? PHONE;
   await page.setViewportSize(PHONE);
-  const overflows = await page.evaluate(FIND_OVERFLOWS);
+  const overflows = await page.evaluate<string[]>(FIND_OVERFLOWS);
   if (process.env.CONSOLE_SCREENSHOTS !== undefined) await saveScreenshot(page, process.env.CONSOLE_SCREENSHOTS);
   await page.setViewportSize(viewport);
   return overflows;

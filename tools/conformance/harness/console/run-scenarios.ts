@@ -4,12 +4,12 @@ import { performance } from 'node:perf_hooks';
 import { withBrowser } from '../browser.ts';
 import type { Note } from '../case-context.ts';
 import type { Cluster } from '../cluster.ts';
-import { adminCalls, consoleUrl } from './admin-calls.ts';
-import { openConsole } from './console-tab.ts';
+import { adminCalls, consoleUrl, type HttpAdminCall } from './admin-calls.ts';
+import { openConsole, type ConsoleTab } from './console-tab.ts';
 
 /** What a scenario gets. It creates the resources that it needs, and leaves every node running. */
-export type Scenario = Awaited<ReturnType<typeof openConsole>> & {
-  admin: ReturnType<typeof adminCalls>;
+export type Scenario = ConsoleTab & {
+  admin: HttpAdminCall;
   cluster: Cluster;
 };
 
@@ -27,7 +27,7 @@ export async function runScenarios(cluster: Cluster, note: Note) {
   await withBrowser(async (browser) => {
     for (const name of names.toSorted((left, right) => Number(FIRST.includes(right)) - Number(FIRST.includes(left)))) {
       const startedMs = performance.now();
-      const { run } = await import(`./scenarios/${name}.ts`);
+      const { run }: { run: (scenario: Scenario) => Promise<void> } = await import(`./scenarios/${name}.ts`);
       const tab = await openConsole(browser, url);
       try {
         await run({ ...tab, admin: adminCalls(url), cluster });

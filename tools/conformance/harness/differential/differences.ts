@@ -14,32 +14,41 @@ const identities = [
 ];
 const shownChars = 120;
 
+/** A place at which two responses differ, with the values there as text. */
+export interface Difference {
+  path: string;
+  reference: string;
+  milena: string;
+}
+
 /**
  * The differences between two normalized responses, as `{ path, reference, milena }`. List elements are matched by
  * identity, not by position.
  */
-export function differences(reference, milena, path = '') {
+export function differences(reference: unknown, milena: unknown, path = ''): Difference[] {
   if (Array.isArray(reference) && Array.isArray(milena)) return inside(byIdentity(reference), byIdentity(milena), path);
   if (isMessage(reference) && isMessage(milena)) {
     const prefix = path === '' ? '' : `${path}.`;
-    const fields = (message) => new Map(Object.entries(message).map(([name, each]) => [`${prefix}${name}`, each]));
+    const fields = (message: Record<string, unknown>) =>
+      new Map(Object.entries(message).map(([name, each]) => [`${prefix}${name}`, each]));
     return inside(fields(reference), fields(milena), '');
   }
   return reference === milena ? [] : [{ path, reference: shown(reference), milena: shown(milena) }];
 }
 
-const isMessage = (value) => typeof value === 'object' && value !== null && !Array.isArray(value);
+const isMessage = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
 
-function inside(reference, milena, path: string) {
+function inside(reference: Map<string, unknown>, milena: Map<string, unknown>, path: string): Difference[] {
   const names = new Set([...reference.keys(), ...milena.keys()]);
   return [...names].flatMap((name) => differences(reference.get(name), milena.get(name), `${path}${name}`));
 }
 
-function byIdentity(list) {
-  const elements = new Map();
+function byIdentity(list: readonly unknown[]) {
+  const elements = new Map<string, unknown>();
   for (const [index, element] of list.entries()) {
     const field = identities.find((each) => isMessage(element) && each in element);
-    const name = field === undefined ? index : element[field];
+    const name = field === undefined || !isMessage(element) ? index : element[field];
     // An element that is duplicated on only one side is a difference too.
     let place = `[${name}]`;
     for (let copy = 2; elements.has(place); copy += 1) place = `[${name}, ${copy}]`;
@@ -48,7 +57,7 @@ function byIdentity(list) {
   return elements;
 }
 
-function shown(value) {
+function shown(value: unknown) {
   const text = value === undefined ? 'nothing' : JSON.stringify(value);
   return text.length > shownChars ? `${text.slice(0, shownChars)}...` : text;
 }

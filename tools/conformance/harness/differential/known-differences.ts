@@ -1,5 +1,12 @@
 import { readFileSync } from 'node:fs';
 
+/** A difference with its name as in known-differences.txt, and the two values as text. */
+export interface NamedDifference {
+  name: string;
+  reference: string;
+  milena: string;
+}
+
 /** The list as patterns: a line that is indented names a difference, where `*` stands for anything. */
 function patterns(file: string) {
   const lines = readFileSync(file, 'utf8').split('\n');
@@ -16,7 +23,10 @@ function patterns(file: string) {
  * Compares the differences found in `areas` with the list in `file`. Returns one line for each unlisted difference and
  * for each listed one that no longer occurs.
  */
-export function checkAgainstKnown(found, { areas, file, reference }) {
+export function checkAgainstKnown(
+  found: readonly NamedDifference[],
+  { areas, file, reference }: { areas: readonly string[]; file: string; reference: string },
+) {
   const known = patterns(file);
   const unlisted = found.filter(({ name }) => !known.some(({ matches }) => matches.test(name)));
   const gone = known

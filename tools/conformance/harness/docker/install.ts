@@ -16,4 +16,4 @@ export function ownEngineUnsupported() {
   return 'no engine is running, and starting one needs root, Debian 12 and cgroups v1';
 }
 
-export const unpackEngine = (into) => unpackDebianPackages(into, ['docker.io', 'containerd', 'runc', 'tini']);
+export const unpackEngine = (into: string) => unpackDebianPackages(into, ['docker.io', 'containerd', 'runc', 'tini']);

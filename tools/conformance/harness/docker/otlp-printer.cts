@@ -1,11 +1,12 @@
 // Takes the place of Jaeger, whose image cannot be pulled: receives OTLP over gRPC, and prints each message in base64.
-'use strict';
-const { createServer } = require('node:http2');
-const { buffer } = require('node:stream/consumers');
+import type { Http2ServerRequest, Http2ServerResponse } from 'node:http2';
+
+const { createServer }: typeof import('node:http2') = require('node:http2');
+const { buffer }: typeof import('node:stream/consumers') = require('node:stream/consumers');
 
 const FRAME_HEADER_BYTES = 5;
 
-async function print(request, response) {
+async function print(request: Http2ServerRequest, response: Http2ServerResponse) {
   console.log((await buffer(request)).subarray(FRAME_HEADER_BYTES).toString('base64'));
   response.writeHead(200, { 'content-type': 'application/grpc' });
   response.addTrailers({ 'grpc-status': '0' });

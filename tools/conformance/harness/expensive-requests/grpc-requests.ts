@@ -1,15 +1,24 @@
 // The most expensive known request of each admin RPC, of health and reflection, and of the RPCs between nodes.
 import { once } from 'node:events';
-import { connect } from 'node:http2';
+import { connect, type IncomingHttpHeaders } from 'node:http2';
 import { connect as connectTcp } from 'node:net';
 import { gzipSync } from 'node:zlib';
-import { createFileRegistry, fromBinary, fromJson, toBinary } from '@bufbuild/protobuf';
+import {
+  createFileRegistry,
+  fromBinary,
+  fromJson,
+  toBinary,
+  type DescMethod,
+  type JsonObject,
+  type JsonValue,
+} from '@bufbuild/protobuf';
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import type { ProcessRole } from '@milena/model';
 import { loadSource } from '../../../generate/load-source.ts';
 import { adminPackage, runGrpcurl } from '../clients/admin-callers.ts';
 import type { Cluster } from '../cluster.ts';
 import { expect, until } from '../process.ts';
+import type { ExpensiveAdminRequest, ExpensiveRequest } from './expensive-request.ts';
 import { mirrorRequests } from './mirror-requests.ts';
 import { schemaRequests } from './schema-requests.ts';
 
@@ -27,19 +36,23 @@ const FAILED_PRECONDITION = 9;
 const ABORTED = 10;
 /** For a request that the state of the cluster rules out. Other cases check the exact code. */
 const REJECTED = [INVALID_ARGUMENT, NOT_FOUND, FAILED_PRECONDITION, ABORTED];
-const times = (count: number, make) => Array.from({ length: count }, (_, index) => make(index));
+const times = <Item>(count: number, make: (index: number) => Item) =>
+  Array.from({ length: count }, (_, index) => make(index));
 
 /** Sends one message on a new connection and returns the gRPC status code and message. */
-function call(address: string, path: string, message, { isCompressed = false } = {}) {
+function call(address: string, path: string, message: Uint8Array, { isCompressed = false } = {}) {
   const prefix = Buffer.from([isCompressed ? 1 : 0, 0, 0, 0, 0]);
   prefix.writeUInt32BE(message.length, 1);
   const session = connect(`http://${address}`);
   const headers = { ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers' };
-  return new Promise((resolve, reject) => {
+  return new Promise<{ code: number; message: string }>((resolve, reject) => {
     const stream = session.request({ ...headers, ...(isCompressed && { 'grpc-encoding': 'gzip' }) });
-    const onHeaders = (received) => {
+    const onHeaders = (received: IncomingHttpHeaders) => {
       if (received['grpc-status'] === undefined) return;
-      resolve({ code: Number(received['grpc-status']), message: decodeURIComponent(received['grpc-message'] ?? '') });
+      resolve({
+        code: Number(received['grpc-status']),
+        message: decodeURIComponent(`${received['grpc-message'] ?? ''}`),
+      });
     };
     session.on('error', reject);
     stream.on('response', onHeaders).on('trailers', onHeaders).on('error', reject);
@@ -58,15 +71,15 @@ const UNKNOWN_FIELD = 15;
 /** Sends FindCoordinator v0 for the group `g`, which makes the broker create `__consumer_offsets`. Returns whether it exists. */
 async function findCoordinator(bootstrap: string) {
   const [host, port] = bootstrap.split(':');
-  const socket = connectTcp({ host, port: Number(port) });
+  const socket = connectTcp({ host: host!, port: Number(port) });
   socket.write(Buffer.from('0000000d000a000000000001ffff000167', 'hex'));
-  const [response] = await once(socket, 'data').finally(() => socket.destroy());
-  return response.readInt16BE(8) === 0;
+  const [response]: Buffer[] = await once(socket, 'data').finally(() => socket.destroy());
+  return response!.readInt16BE(8) === 0;
 }
 
 /** Returns the methods of the admin API, by `Service/Method`. */
 export async function adminMethods() {
-  const { DESCRIPTOR_SET } = await loadSource('libs/format/proto/src/descriptor-set.js');
+  const { DESCRIPTOR_SET }: { DESCRIPTOR_SET: string } = await loadSource('libs/format/proto/src/descriptor-set.js');
   const registry = createFileRegistry(fromBinary(FileDescriptorSetSchema, Buffer.from(DESCRIPTOR_SET, 'base64')));
   const services = [...registry].filter(({ typeName }) => typeName.startsWith(`${adminPackage}.`));
   const methods = services.flatMap((service) => (service.kind === 'service' ? service.methods : []));
@@ -74,7 +87,7 @@ export async function adminMethods() {
 }
 
 /** The requests of MetadataService and ZnodeService, while the topic of 10,000 partitions exists. */
-function metadataRequests(admin) {
+function metadataRequests(admin: ExpensiveAdminRequest) {
   const page = 'page of 1,000';
   const pageSize = 1_000;
   return [
@@ -88,17 +101,17 @@ function metadataRequests(admin) {
 }
 
 /** The requests of RecordService that encode or decode. They need the 10,000 records of seven bytes in `small`. */
-function serdeRequests(admin) {
+function serdeRequests(admin: ExpensiveAdminRequest) {
   const parent = 'topics/small';
   const name = 'n'.repeat(5_000);
-  const avro = (type) => ({ schemaFiles: [{ path: 'a.avsc', text: JSON.stringify(type) }] });
+  const avro = (type: JsonValue) => ({ schemaFiles: [{ path: 'a.avsc', text: JSON.stringify(type) }] });
   // Every payload of seven bytes decodes to 5 kB of JSON.
   const fields = [{ name, type: { type: 'fixed', name: 'Seven', size: 7 } }];
   const valueSerde = avro({ type: 'record', name: 'Wide', fields });
-  const withId = (id) => Buffer.from([0, 0, 0, id >> 8, id & 0xff, 0, 8, 1, 8]).toString('base64');
-  const produce = (request: string, json) =>
+  const withId = (id: number) => Buffer.from([0, 0, 0, id >> 8, id & 0xff, 0, 8, 1, 8]).toString('base64');
+  const produce = (request: string, json: JsonObject) =>
     admin('RecordService/ProduceRecords', request, { parent, ...json }, largeRequest);
-  const search = (request: string, json) =>
+  const search = (request: string, json: JsonObject) =>
     admin('RecordService/SearchRecords', request, { parent, filter: { text: 'absent' }, maxDuration: '1s', ...json });
   return [
     search('records that decode to 5 kB each', { valueSerde }),
@@ -112,7 +125,7 @@ function serdeRequests(admin) {
 }
 
 /** The requests of UserService, QuotaService and TransactionService, while the topic of 10,000 partitions exists. */
-function clientRequests(admin) {
+function clientRequests(admin: ExpensiveAdminRequest) {
   const page = 'page of 1,000';
   const pageSize = 1_000;
   const name = 'users/alice';
@@ -143,7 +156,7 @@ function clientRequests(admin) {
 }
 
 /** The requests about nodes and their configs, while the topic of 10,000 partitions exists. */
-function nodeRequests(admin, brokerId) {
+function nodeRequests(admin: ExpensiveAdminRequest, brokerId: number) {
   const page = 'page of 1,000';
   const pageSize = 1_000;
   const name = `nodes/${brokerId}`;
@@ -182,7 +195,7 @@ function nodeRequests(admin, brokerId) {
 }
 
 /** The requests that move replicas and leaders. The cluster has one broker, so they read every partition and move none. */
-function balancingRequests(admin, brokerId) {
+function balancingRequests(admin: ExpensiveAdminRequest, brokerId: number) {
   const all = '10,000 partitions';
   const name = `brokers/${brokerId}`;
   const plan = 'balancePlans/12-5f3a9c01';
@@ -201,41 +214,20 @@ function balancingRequests(admin, brokerId) {
   ];
 }
 
-/** Returns the requests, which must be sent in order. `source` is a second cluster, which a link may mirror. */
-export function grpcRequests(cluster: Cluster, methods, source: Cluster) {
-  const listener = (role: ProcessRole, name: string) => cluster.listener(role, cluster.ids(role)[0], name);
-  const gateway = listener('gateway', 'GRPC');
-  const [brokerId] = cluster.ids('broker');
+/** The cluster, and the ways to send to it, that the groups of requests share. */
+interface Target {
+  cluster: Cluster;
+  /** The address of a listener of the first process with this role. */
+  listener: (role: ProcessRole, name: string) => string;
+  gateway: string;
+  brokerId: number;
+  admin: ExpensiveAdminRequest;
+  sendAdmin: (api: string, json: JsonObject) => Promise<void>;
+}
 
-  async function sendAdmin(api: string, json, expectedCode = OK) {
-    const { input } = methods.get(api);
-    const status = await call(gateway, `/${adminPackage}.${api}`, toBinary(input, fromJson(input, json)));
-    expect([expectedCode].flat().includes(status.code), `status ${status.code}: ${status.message.slice(0, 300)}`);
-  }
-  const admin = (api: string, request: string, json, { code = OK, ...more } = {} as Record<string, any>) => ({
-    api,
-    request,
-    send: () => sendAdmin(api, json, code),
-    ...more,
-  });
-  const long = 'x'.repeat(adminBytes - KIB);
+/** Health checks, reflection, and the messages that are the most expensive to decode. */
+function unauthenticatedRequests({ listener, gateway }: Target): ExpensiveRequest[] {
   const name = 'topics/large';
-  const group = 'groups/large';
-  const pageSize = 1_000;
-  const partitionIndexes = times(partitionCount, (index) => index);
-  const assignments = times(partitionCount, () => ({ replicaIds: [brokerId] }));
-  const placements = times(partitionCount, (index) => ({ partitionIndex: index, replicaIds: [brokerId] }));
-  const replicas = (brokerIdOfAll: number) => times(12_000, (index) => `${index}:${brokerIdOfAll}`).join(',');
-  const throttled = (operation: string, value: string) => ({
-    name: 'topics/small',
-    alterations: [{ key: 'leader.replication.throttled.replicas', operation, value }],
-  });
-  const acl = { resourceType: 'TOPIC', resourceName: 'x'.repeat(1_900), principal: 'User:alice', operation: 'READ' };
-  const voter = { nodeId: cluster.ids('controller')[0], directoryId: 'AAAAAAAAAAAAAAAAAAAAew' };
-  const offsets = { name: group, topic: name, partitionIndexes };
-  const all = '10,000 partitions';
-  const page = 'page of 1,000';
-
   const bomb = gzipSync(emptyElements(UNKNOWN_FIELD, 4_000 * KIB));
   const gatewayBomb = gzipSync(emptyElements(UNKNOWN_FIELD, adminBytes));
   const unauthenticated = (api: string, path: string) => ({
@@ -251,15 +243,6 @@ export function grpcRequests(cluster: Cluster, methods, source: Cluster) {
         await call(address, path, bomb, { isCompressed: true });
     },
   });
-
-  const betweenNodes = (api: string, address: string, method: string, fieldNumber: number) => ({
-    api,
-    request: '256 KiB of empty elements',
-    send: () => call(address, `/milena.${method}`, emptyElements(fieldNumber, 256 * KIB)),
-    allowedMs: 250,
-    tries: 1,
-  });
-
   return [
     unauthenticated('Health/Check', '/grpc.health.v1.Health/Check'),
     unauthenticated('Health/List', '/grpc.health.v1.Health/List'),
@@ -284,6 +267,22 @@ export function grpcRequests(cluster: Cluster, methods, source: Cluster) {
         ...(bytes === adminBytes && largeRequest),
       },
     ]),
+  ];
+}
+
+/** The requests that create and configure the topics `small` and `large`, which later requests need. */
+function topicCreationRequests({ cluster, brokerId, admin, sendAdmin }: Target): ExpensiveRequest[] {
+  const name = 'topics/large';
+  const pageSize = 1_000;
+  const assignments = times(partitionCount, () => ({ replicaIds: [brokerId] }));
+  const replicas = (brokerIdOfAll: number) => times(12_000, (index) => `${index}:${brokerIdOfAll}`).join(',');
+  const throttled = (operation: string, value: string) => ({
+    name: 'topics/small',
+    alterations: [{ key: 'leader.replication.throttled.replicas', operation, value }],
+  });
+  const all = '10,000 partitions';
+  const page = 'page of 1,000';
+  return [
     admin(
       'TopicService/UpdateTopicConfigs',
       'SUBTRACT of 12,000 list items',
@@ -307,6 +306,16 @@ export function grpcRequests(cluster: Cluster, methods, source: Cluster) {
       validateOnly: true,
     }),
     admin('TopicService/CreateTopic', all, { topic: { name }, assignments }, manyLogs),
+  ];
+}
+
+/** The requests that write and read records. */
+function recordRequests({ gateway, admin }: Target): ExpensiveRequest[] {
+  const name = 'topics/large';
+  const pageSize = 1_000;
+  const all = '10,000 partitions';
+  const page = 'page of 1,000';
+  return [
     admin(
       'RecordService/ProduceRecords',
       '10,000 records',
@@ -357,6 +366,18 @@ export function grpcRequests(cluster: Cluster, methods, source: Cluster) {
       { parent: name, all: true, validateOnly: true },
       largeRequest,
     ),
+  ];
+}
+
+/** The requests about the 10,000 partitions of the topic `large`. */
+function partitionRequests({ brokerId, admin }: Target): ExpensiveRequest[] {
+  const name = 'topics/large';
+  const pageSize = 1_000;
+  const partitionIndexes = times(partitionCount, (index) => index);
+  const placements = times(partitionCount, (index) => ({ partitionIndex: index, replicaIds: [brokerId] }));
+  const all = '10,000 partitions';
+  const page = 'page of 1,000';
+  return [
     admin('TopicService/DiscardCorruptRecords', 'no corruption', { name: `${name}/partitions/0` }),
     admin('TopicService/GetTopic', all, { name }),
     admin('TopicService/ListTopics', page, { pageSize }),
@@ -375,6 +396,19 @@ export function grpcRequests(cluster: Cluster, methods, source: Cluster) {
       },
       { code: INVALID_ARGUMENT },
     ),
+  ];
+}
+
+/** The requests about a group with offsets in 10,000 partitions. */
+function groupRequests({ admin, sendAdmin }: Target): ExpensiveRequest[] {
+  const name = 'topics/large';
+  const group = 'groups/large';
+  const pageSize = 1_000;
+  const partitionIndexes = times(partitionCount, (index) => index);
+  const offsets = { name: group, topic: name, partitionIndexes };
+  const all = '10,000 partitions';
+  const page = 'page of 1,000';
+  return [
     admin('GroupService/ResetGroupOffsets', all, { ...offsets, offset: '0' }, largeRequest),
     admin('GroupService/ListGroupOffsets', page, { parent: group, pageSize }),
     admin('GroupService/GetGroup', 'offsets of 10,000 partitions', { name: group }),
@@ -390,6 +424,16 @@ export function grpcRequests(cluster: Cluster, methods, source: Cluster) {
         prepare: () => sendAdmin('GroupService/ResetGroupOffsets', { ...offsets, offset: '0' }),
       },
     ),
+  ];
+}
+
+/** The requests that describe brokers and the cluster. */
+function clusterRequests({ brokerId, admin, sendAdmin }: Target): ExpensiveRequest[] {
+  const long = 'x'.repeat(adminBytes - KIB);
+  const pageSize = 1_000;
+  const all = '10,000 partitions';
+  const page = 'page of 1,000';
+  return [
     admin('BrokerService/ListBrokers', all, { pageSize }),
     admin('BrokerService/GetBroker', all, { name: `brokers/${brokerId}` }),
     admin('BrokerService/ListReplicaLogs', page, { parent: `brokers/${brokerId}`, pageSize }),
@@ -423,6 +467,22 @@ export function grpcRequests(cluster: Cluster, methods, source: Cluster) {
       { name: `features/${long}`, level: 1 },
       { code: INVALID_ARGUMENT },
     ),
+  ];
+}
+
+/** The requests about the quorum, a migration, backups and ACLs. */
+function operatorRequests({ cluster, admin, sendAdmin }: Target): ExpensiveRequest[] {
+  const long = 'x'.repeat(adminBytes - KIB);
+  const name = 'topics/large';
+  const group = 'groups/large';
+  const pageSize = 1_000;
+  const partitionIndexes = times(partitionCount, (index) => index);
+  const acl = { resourceType: 'TOPIC', resourceName: 'x'.repeat(1_900), principal: 'User:alice', operation: 'READ' };
+  const voter = { nodeId: cluster.ids('controller')[0]!, directoryId: 'AAAAAAAAAAAAAAAAAAAAew' };
+  const offsets = { name: group, topic: name, partitionIndexes };
+  const all = '10,000 partitions';
+  const page = 'page of 1,000';
+  return [
     admin('QuorumService/GetQuorum', 'no parameters', {}),
     admin('QuorumService/AddVoter', 'host of 126 KiB', { ...voter, host: long, port: 9 }, { code: INVALID_ARGUMENT }),
     admin('QuorumService/RemoveVoter', 'unknown voter', voter, { code: NOT_FOUND }),
@@ -452,13 +512,19 @@ export function grpcRequests(cluster: Cluster, methods, source: Cluster) {
     admin('AclService/CreateAcl', 'name of 1,900 characters', { acl }),
     admin('AclService/ListAcls', page, { pageSize }),
     admin('AclService/DeleteAcl', 'name of 1,900 characters', { acl }),
-    ...metadataRequests(admin),
-    ...clientRequests(admin),
-    ...nodeRequests(admin, brokerId),
-    ...balancingRequests(admin, brokerId),
-    admin('TopicService/DeleteTopic', all, { name }, manyLogs),
-    ...schemaRequests(admin, cluster),
-    ...mirrorRequests(admin, { gateway, source }),
+  ];
+}
+
+/** The requests that go to a registry, a controller and a broker instead of the gateway. */
+function internalRequests({ listener }: Target): ExpensiveRequest[] {
+  const betweenNodes = (api: string, address: string, method: string, fieldNumber: number) => ({
+    api,
+    request: '256 KiB of empty elements',
+    send: () => call(address, `/milena.${method}`, emptyElements(fieldNumber, 256 * KIB)),
+    allowedMs: 250,
+    tries: 1,
+  });
+  return [
     {
       api: 'any RPC of a registry',
       request: '2,000 KiB of empty elements',
@@ -481,5 +547,46 @@ export function grpcRequests(cluster: Cluster, methods, source: Cluster) {
       'broker.v1.BrokerAdminService/DescribeReplicaLogs',
       1,
     ),
+  ];
+}
+
+/** Returns the requests, which must be sent in order. `source` is a second cluster, which a link may mirror. */
+export function grpcRequests(
+  cluster: Cluster,
+  methods: ReadonlyMap<string, DescMethod>,
+  source: Cluster,
+): ExpensiveRequest[] {
+  const listener = (role: ProcessRole, name: string) => cluster.listener(role, cluster.ids(role)[0]!, name);
+  const gateway = listener('gateway', 'GRPC');
+  const brokerId = cluster.ids('broker')[0]!;
+
+  async function sendAdmin(api: string, json: JsonObject, expectedCode: number | number[] = OK) {
+    const { input } = methods.get(api)!;
+    const status = await call(gateway, `/${adminPackage}.${api}`, toBinary(input, fromJson(input, json)));
+    expect([expectedCode].flat().includes(status.code), `status ${status.code}: ${status.message.slice(0, 300)}`);
+  }
+  const admin: ExpensiveAdminRequest = (api, request, json, { code = OK, ...more } = {}) => ({
+    api,
+    request,
+    send: () => sendAdmin(api, json, code),
+    ...more,
+  });
+  const target = { cluster, listener, gateway, brokerId, admin, sendAdmin };
+  return [
+    ...unauthenticatedRequests(target),
+    ...topicCreationRequests(target),
+    ...recordRequests(target),
+    ...partitionRequests(target),
+    ...groupRequests(target),
+    ...clusterRequests(target),
+    ...operatorRequests(target),
+    ...metadataRequests(admin),
+    ...clientRequests(admin),
+    ...nodeRequests(admin, brokerId),
+    ...balancingRequests(admin, brokerId),
+    admin('TopicService/DeleteTopic', '10,000 partitions', { name: 'topics/large' }, manyLogs),
+    ...schemaRequests(admin, cluster),
+    ...mirrorRequests(admin, { gateway, source }),
+    ...internalRequests(target),
   ];
 }

@@ -1,14 +1,19 @@
 // The most expensive known request of each method of MirrorService.
+import type { JsonObject } from '@bufbuild/protobuf';
 import { adminPackage, runGrpcurl } from '../clients/admin-callers.ts';
-import { milenaJson } from '../cluster.ts';
+import { milenaJson, type Cluster } from '../cluster.ts';
 import { until } from '../process.ts';
+import type { ExpensiveAdminRequest, AdminRequestOptions } from './expensive-request.ts';
 
 const partitionCount = 2_000;
 /** The exception of docs/reference/request-costs.md for a request that changes the leader epoch of many partitions. */
 const manyLogs = { allowedMs: 250, tries: 1 };
 
 /** Returns the requests, which must be sent in order. `admin` creates a request through the gateway. */
-export function mirrorRequests(admin, { gateway, source }) {
+export function mirrorRequests(
+  admin: ExpensiveAdminRequest,
+  { gateway, source }: { gateway: string; source: Cluster },
+) {
   const name = 'mirrorLinks/large';
   const all = '2,000 partitions';
   const pageSize = 1_000;
@@ -16,15 +21,16 @@ export function mirrorRequests(admin, { gateway, source }) {
   const costly = { include: Array.from({ length: 1_000 }, (_, index) => `(?:[ab]?){900}${index}`) };
   const patterns = '1,000 large patterns';
   const rejected = { code: 3 };
-  const request = (method: string, ...rest) => admin(`MirrorService/${method}`, ...rest);
+  const request = (method: string, ...rest: [request: string, json: JsonObject, options?: AdminRequestOptions]) =>
+    admin(`MirrorService/${method}`, ...rest);
 
-  async function mirrorLargeTopic(attempt) {
+  async function mirrorLargeTopic(attempt: number) {
     if (attempt > 0) return;
     await milenaJson('topic', 'create', 'mirrored', '--partitions', `${partitionCount}`, '-b', source.bootstrap);
     await request('CreateMirrorLink', '', { name, settings: { connection, topics: { include: ['mirrored'] } } }).send();
     await until('the mirror to catch up', 120_000, async () => {
       const [link] = await milenaJson('mirror', 'list', '--admin-server', gateway);
-      return link.topicCount === 1 && link.lag === '0';
+      return link!.topicCount === 1 && link!.lag === '0';
     });
   }
 

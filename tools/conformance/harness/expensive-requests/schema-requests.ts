@@ -1,8 +1,10 @@
 // The most expensive known request of each method of SchemaService.
 import type { Cluster } from '../cluster.ts';
 import { orderSchema, seedVersions } from '../seed-schemas.ts';
+import type { ExpensiveAdminRequest } from './expensive-request.ts';
 
-const times = (count: number, make) => Array.from({ length: count }, (_, index) => make(index));
+const times = <Item>(count: number, make: (index: number) => Item) =>
+  Array.from({ length: count }, (_, index) => make(index));
 
 /** 10,000 subjects that reference the first of the 10,000 versions of one more subject. */
 function seed(cluster: Cluster) {
@@ -15,13 +17,13 @@ function seed(cluster: Cluster) {
 }
 
 /** Returns the requests, which must be sent in order. `admin` creates a request through the gateway. */
-export function schemaRequests(admin, cluster: Cluster) {
+export function schemaRequests(admin: ExpensiveAdminRequest, cluster: Cluster) {
   const pageSize = 1_000;
   const long = 'subjects/long';
   const name = 'subjects/large';
   const large = 'schema of 120 KiB';
   const schema = { text: orderSchema(...times(3_000, (index) => ({ name: `field_number${index}`, type: 'long' }))) };
-  const seeded = { prepare: (attempt) => attempt === 0 && seed(cluster) };
+  const seeded = { prepare: (attempt: number) => attempt === 0 && seed(cluster) };
   return [
     admin('SchemaService/GetSubjectConfig', 'the global config', {}, seeded),
     admin('SchemaService/ListSubjects', 'page of 1,000 of 10,000 subjects, sorted', {

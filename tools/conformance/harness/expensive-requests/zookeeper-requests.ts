@@ -4,6 +4,10 @@ import { text } from 'node:stream/consumers';
 import { writeRequest } from '../clients/zookeeper/operations.ts';
 import { ZookeeperSession } from '../clients/zookeeper/session.ts';
 import { capture, expect, until } from '../process.ts';
+import type { ExpensiveRequest, RequestOptions } from './expensive-request.ts';
+
+/** An operation of a multi, and its fields. */
+type Step = [operation: string, body: object];
 
 /** Slightly less than `zookeeper.jute.maxbuffer`. */
 const fullBytes = 1_048_000;
@@ -13,7 +17,8 @@ const deepPath = '/d'.repeat(199);
 /** For the exceptions of docs/reference/request-costs.md: a full packet that takes about 100 ms, and a large transaction. */
 const fullPacket = { allowedMs: 250 };
 const transaction = { allowedMs: 250, tries: 1 };
-const times = (count: number, make) => Array.from({ length: count }, (_, index) => make(index));
+const times = <Item>(count: number, make: (index: number) => Item) =>
+  Array.from({ length: count }, (_, index) => make(index));
 const name = (index: number) => index.toString(36);
 /** Only the last entry matches the client. */
 const longAcl = times(1_000, (index) => ({
@@ -34,11 +39,11 @@ async function send(session: ZookeeperSession, packet: Buffer, expectedError = 0
   );
 }
 
-const encode = (operation: string, body = {}) => writeRequest(operation, body, 1);
-const multi = (count: number, step) => encode('multi', { steps: times(count, step) });
+const encode = (operation: string, body: Record<string, unknown> = {}) => writeRequest(operation, body, 1);
+const multi = (count: number, step: (index: number) => Step) => encode('multi', { steps: times(count, step) });
 
 /** A multi or multiRead that repeats one operation until the packet is full. */
-function repeated(operation: string, step) {
+function repeated(operation: string, step: Step) {
   const one = encode(operation, { steps: [step] });
   const header = one.subarray(0, 8);
   const body = one.subarray(8, -9);
@@ -46,76 +51,42 @@ function repeated(operation: string, step) {
   return Buffer.concat([header, Buffer.alloc(fullBytes - (fullBytes % body.length), body), end]);
 }
 
-/** Creates a tree and returns the requests, which must be sent in order. `close` ends the connections. */
-export async function zookeeperRequests(address: string) {
-  const sessions = [];
-  async function newSession() {
-    const session = new ZookeeperSession(address);
-    sessions.push(session);
-    await session.begin({ timeoutMs: 600_000 });
-    return session;
-  }
-  const client = await newSession();
-  const create = (path: string, more = {}) => send(client, encode('create', { path, ...more }));
-  const entry = (api: string, request: string, packet: Buffer, { error = 0, ...more } = {} as Record<string, any>) => ({
-    api,
-    request,
-    send: () => send(client, packet, error),
-    ...more,
-  });
+/** The sessions, and the ways to send in them, that the groups of requests share. */
+interface Target {
+  address: string;
+  client: ZookeeperSession;
+  /** The session that owns 50,000 ephemeral znodes. */
+  owner: ZookeeperSession;
+  newSession: () => Promise<ZookeeperSession>;
+  create: (path: string, more?: object) => Promise<void>;
+  /** Creates a request of `client`. `error` is the expected error code. */
+  entry: (
+    api: string,
+    request: string,
+    packet: Buffer,
+    options?: RequestOptions & { error?: number },
+  ) => ExpensiveRequest;
+}
 
-  for (const path of ['/e', '/m', '/q', '/zookeeper/quota/q']) await create(path);
-  await create('/zookeeper/quota/q/zookeeper_limits', { data: 'count=1,'.repeat(100_000) });
-  await create('/l', { acl: longAcl });
-  await send(
-    client,
-    multi(199, (index) => ['create', { path: '/d'.repeat(index + 1) }]),
-  );
-  const owner = await newSession();
-  for (let first = 0; first < 50_000; first += 10_000) {
-    const step = (index: number) => ['create', { path: `/e/${name(first + index)}`, flags: EPHEMERAL }];
-    await send(owner, multi(10_000, step));
-  }
-
+/** The requests with one operation. */
+function singleRequests({ client, owner, newSession, create, entry }: Target): ExpensiveRequest[] {
   const data = Buffer.alloc(1_000_000);
   const creation = (api: string, more = {}) => ({
     api,
     request: '1 MB, 1,000 ACL entries, depth 200',
-    send: (_, attempt) =>
+    send: (_: unknown, attempt: number) =>
       send(client, encode(api, { path: `${deepPath}/${api}${attempt}`, data, acl: longAcl, ...more })),
   });
   const large = `${deepPath}/create0`;
   /** A change makes the shim sort the names again. */
-  const changeChildren = (attempt) => create('/e/new', { flags: 2, data: `${attempt}` });
-  const noWatches = { data: [], exist: [], child: [] };
-  const manyPaths = (prefix: string) => times(100_000, (index) => `/${prefix}${name(index)}`);
-  const setWatches = (api: string, request: string, body) => ({
-    api,
-    request,
-    prepare: async () => ({ session: await newSession(), packet: encode(api, { ...noWatches, ...body }) }),
-    send: ({ session, packet }) => send(session, packet),
-  });
+  const changeChildren = (attempt: number) => create('/e/new', { flags: 2, data: `${attempt}` });
   const inNewSession = (api: string, request: string, packet: Buffer) => ({
     api,
     request,
     prepare: newSession,
-    send: (session) => send(session, packet),
+    send: (session: ZookeeperSession) => send(session, packet),
   });
-  const createAll = () => multi(18_000, (index) => ['create', { path: `/m/${name(index)}`, data: null }]);
-  const [host, port] = address.split(':');
-  const fourLetterWord = (command: string) => text(connect({ host, port: Number(port) }).end(command));
-  const watchCount = async () => Number(capture(/^zk_watch_count\t(\d+)$/m, await fourLetterWord('mntr')));
-  const word = (api) => ({
-    api,
-    request: '300,000 watches, 50,000 ephemeral znodes',
-    async send() {
-      const response = await fourLetterWord(api);
-      expect(response !== '' && !response.includes('whitelist.\n'), `the word was not executed: ${response}`);
-    },
-    ...(['dump', 'wchp', 'wchs'].includes(api) && { allowedMs: 250 }),
-  });
-
-  const requests = [
+  return [
     creation('create'),
     creation('create2'),
     creation('createContainer', { flags: 4 }),
@@ -149,6 +120,13 @@ export async function zookeeperRequests(address: string) {
       request: '50,000 ephemeral znodes',
       send: () => send(owner, encode('getEphemerals', { path: '/' })),
     },
+  ];
+}
+
+/** The requests with many operations. */
+function multiRequests({ newSession, entry }: Target): ExpensiveRequest[] {
+  const createAll = () => multi(18_000, (index) => ['create', { path: `/m/${name(index)}`, data: null }]);
+  return [
     entry('multiRead', '65,000 getData of `/`', repeated('multiRead', ['getData', { path: '/' }]), fullPacket),
     entry(
       'multiRead',
@@ -183,6 +161,32 @@ export async function zookeeperRequests(address: string) {
           await send(await newSession(), encode('addWatch', { path: '/m', mode: 1 }));
       },
     }),
+  ];
+}
+
+/** The requests that set, list and remove watches, and the other four-letter words. The last one closes `owner`. */
+function watchRequests({ address, owner, newSession }: Target): ExpensiveRequest[] {
+  const noWatches = { data: [], exist: [], child: [] };
+  const manyPaths = (prefix: string) => times(100_000, (index) => `/${prefix}${name(index)}`);
+  const setWatches = (api: string, request: string, body: object) => ({
+    api,
+    request,
+    prepare: async () => ({ session: await newSession(), packet: encode(api, { ...noWatches, ...body }) }),
+    send: ({ session, packet }: { session: ZookeeperSession; packet: Buffer }) => send(session, packet),
+  });
+  const [host, port] = address.split(':');
+  const fourLetterWord = (command: string) => text(connect({ host: host!, port: Number(port) }).end(command));
+  const watchCount = async () => Number(capture(/^zk_watch_count\t(\d+)$/m, await fourLetterWord('mntr')));
+  const word = (api: string) => ({
+    api,
+    request: '300,000 watches, 50,000 ephemeral znodes',
+    async send() {
+      const response = await fourLetterWord(api);
+      expect(response !== '' && !response.includes('whitelist.\n'), `the word was not executed: ${response}`);
+    },
+    ...(['dump', 'wchp', 'wchs'].includes(api) && { allowedMs: 250 }),
+  });
+  return [
     setWatches('setWatches', '200,000 watches on `/`', { child: times(200_000, () => '/') }),
     setWatches('setWatches', '100,000 missed events', { data: manyPaths('x') }),
     setWatches('setWatches', '100,000 new watches', { exist: manyPaths('x') }),
@@ -199,7 +203,7 @@ export async function zookeeperRequests(address: string) {
           await send(session, encode('setWatches', { ...noWatches, exist: manyPaths(prefix) }));
         return { session, others };
       },
-      async send({ session, others }) {
+      async send({ session, others }: { session: ZookeeperSession; others: number }) {
         await send(session, encode('closeSession'));
         await until('the watches to be removed', 30_000, async () => (await watchCount()) <= others);
       },
@@ -211,5 +215,45 @@ export async function zookeeperRequests(address: string) {
       ...transaction,
     },
   ];
+}
+
+/** Creates a tree and returns the requests, which must be sent in order. `close` ends the connections. */
+export async function zookeeperRequests(address: string) {
+  const sessions: ZookeeperSession[] = [];
+  async function newSession() {
+    const session = new ZookeeperSession(address);
+    sessions.push(session);
+    await session.begin({ timeoutMs: 600_000 });
+    return session;
+  }
+  const client = await newSession();
+  const create = (path: string, more = {}) => send(client, encode('create', { path, ...more }));
+  const entry = (
+    api: string,
+    request: string,
+    packet: Buffer,
+    { error = 0, ...more }: RequestOptions & { error?: number } = {},
+  ) => ({
+    api,
+    request,
+    send: () => send(client, packet, error),
+    ...more,
+  });
+
+  for (const path of ['/e', '/m', '/q', '/zookeeper/quota/q']) await create(path);
+  await create('/zookeeper/quota/q/zookeeper_limits', { data: 'count=1,'.repeat(100_000) });
+  await create('/l', { acl: longAcl });
+  await send(
+    client,
+    multi(199, (index) => ['create', { path: '/d'.repeat(index + 1) }]),
+  );
+  const owner = await newSession();
+  for (let first = 0; first < 50_000; first += 10_000) {
+    const step = (index: number): Step => ['create', { path: `/e/${name(first + index)}`, flags: EPHEMERAL }];
+    await send(owner, multi(10_000, step));
+  }
+
+  const target = { address, client, owner, newSession, create, entry };
+  const requests = [...singleRequests(target), ...multiRequests(target), ...watchRequests(target)];
   return { requests, close: () => sessions.forEach((session) => session.drop()) };
 }

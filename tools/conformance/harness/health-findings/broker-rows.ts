@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { freePortStep } from '../free-port-step.ts';
 import { capture } from '../process.ts';
-import { clusterOf, idsIn, WITHIN_MS, type OperatedCluster } from './operated-cluster.ts';
+import { clusterOf, idsIn, WITHIN_MS, type OperatedCluster, type Finding } from './operated-cluster.ts';
 import type { RowGroup } from './run-rows.ts';
 
 const MIN_ISR = 'min.insync.replicas';
@@ -15,7 +15,7 @@ const THROTTLE = 'follower.replication.throttled.rate';
 /** Occupies the port of a supervisor's second broker. */
 const portHolder = createServer().unref();
 
-const startNamed = (cluster: OperatedCluster, finding) => cluster.start(...idsIn(finding));
+const startNamed = (cluster: OperatedCluster, finding: Finding) => cluster.start(...idsIn(finding));
 
 export const brokerRows: RowGroup = {
   start: clusterOf({ brokers: 3 }),
@@ -144,7 +144,7 @@ export const hungBrokerRows: RowGroup = {
     {
       code: 'BROKER_UNREACHABLE',
       produce: async ({ cluster }) => cluster.signal('broker', 2, 'SIGSTOP'),
-      remedy: async ({ cluster }, finding) => cluster.signal('broker', idsIn(finding)[0], 'SIGCONT'),
+      remedy: async ({ cluster }, finding) => cluster.signal('broker', idsIn(finding)[0]!, 'SIGCONT'),
     },
     {
       code: 'BROKER_SHUTTING_DOWN',

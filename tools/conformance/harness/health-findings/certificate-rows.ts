@@ -11,7 +11,7 @@ const HOST = '127.0.0.1';
 const NODE_IDS = [1, 101, 201, 301];
 const CERTIFICATE = /(-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\n?)/;
 
-const securityPath = ({ cluster }, ...names: string[]) => join(cluster.data, 'security', ...names);
+const securityPath = ({ cluster }: OperatedCluster, ...names: string[]) => join(cluster.data, 'security', ...names);
 const certificateIn = (path: string) => capture(CERTIFICATE, readFileSync(path, 'utf8'));
 
 /** Makes all nodes trust their CA and the certificates `others`. They share one truststore file. */

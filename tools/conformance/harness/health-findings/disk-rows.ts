@@ -15,14 +15,14 @@ const MIB = 1024 * 1024;
 const failingDisk = new FailingDisk();
 let smallDisk: Awaited<ReturnType<typeof mountSmallDisk>>;
 
-const logDirOf = ({ cluster }, id) => join(cluster.data, `broker-${id}`);
+const logDirOf = ({ cluster }: OperatedCluster, id: number) => join(cluster.data, `broker-${id}`);
 const secondDirOf = (cluster: OperatedCluster, id: number) => `${logDirOf(cluster, id)}-b`;
 
 /** Creates a topic with a closed segment, and flips a bit in that segment on the last of `replicas`. */
 async function corrupt(cluster: OperatedCluster, topic: string, replicas: number[]) {
   await cluster.createTopic(topic, [replicas], { 'segment.bytes': `${MIB}`, 'min.insync.replicas': '1' });
   await cluster.produce(topic, 300);
-  const directory = join(logDirOf(cluster, replicas.at(-1)), `${topic}-0`);
+  const directory = join(logDirOf(cluster, replicas.at(-1)!), `${topic}-0`);
   await until('all records to be replicated', WITHIN_MS, () => {
     try {
       return batchesIn(directory).at(-1)?.nextOffset === 300;
@@ -31,7 +31,7 @@ async function corrupt(cluster: OperatedCluster, topic: string, replicas: number
       return false;
     }
   });
-  flip(batchesIn(directory)[0], HEADER_BYTES + 100, 1);
+  flip(batchesIn(directory)[0]!, HEADER_BYTES + 100, 1);
   return directory;
 }
 
@@ -53,7 +53,7 @@ export const diskRows: RowGroup = {
         const values = { TOPIC: 'last-copy', N: 0 };
         await cluster.follow(finding, /^topic verify/, { values, code: 4 });
         await cluster.follow(finding, /^topic discard-corrupt/, { values });
-        const edit = (args) => args.filter((arg) => arg !== '--dry-run');
+        const edit = (args: string[]) => args.filter((arg) => arg !== '--dry-run');
         await cluster.follow(finding, /^topic discard-corrupt/, { values, edit });
       },
     },
@@ -80,9 +80,9 @@ export const diskRows: RowGroup = {
       async remedy(cluster, finding) {
         const [id] = idsIn(finding);
         failingDisk.heal();
-        rmSync(secondDirOf(cluster, id), { recursive: true });
-        mkdirSync(secondDirOf(cluster, id));
-        await cluster.restart(id);
+        rmSync(secondDirOf(cluster, id!), { recursive: true });
+        mkdirSync(secondDirOf(cluster, id!));
+        await cluster.restart(id!);
       },
     },
     {

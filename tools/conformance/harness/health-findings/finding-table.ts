@@ -36,7 +36,9 @@ export const ROW_GROUPS = [
 
 /** Throws unless the gateway, the API's documentation, the manual and the table have the same codes. */
 export async function checkTableIsComplete() {
-  const { FINDING_CODES } = await loadSource('libs/server/gateway-server/src/health/finding.ts');
+  const { FINDING_CODES }: { FINDING_CODES: readonly string[] } = await loadSource(
+    'libs/server/gateway-server/src/health/finding.ts',
+  );
   const codesIn = (path: string, section: RegExp) =>
     capture(section, readFileSync(join(root, path), 'utf8')).match(/(?<=`)[A-Z_]+(?=`)/g);
   const inProto = codesIn('proto/milena/admin/v1/cluster.proto', /message HealthFinding \{(.*?)string code/s);

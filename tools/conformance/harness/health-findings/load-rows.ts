@@ -1,5 +1,5 @@
 // The finding about a broker that has more work than its event loop can do.
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { clusterOf } from './operated-cluster.ts';
 import type { RowGroup } from './run-rows.ts';
 
@@ -12,10 +12,10 @@ function floodWithRequests(address: string) {
     `00000013 0003 0001 00000000 0005 ${Buffer.from(CLIENT_ID).toString('hex')} ffffffff`.replaceAll(' ', ''),
     'hex',
   );
-  const requests = Buffer.concat(Array(1_000).fill(request));
+  const requests = Buffer.concat(Array<Buffer>(1_000).fill(request));
   const { hostname, port } = new URL(`tcp://${address}`);
   const socket = connect(Number(port), hostname);
-  const send = () => socket.write(requests, (error) => error || setImmediate(send));
+  const send = (): boolean => socket.write(requests, (error) => error || setImmediate(send));
   // An error ends the load, and the row then fails for lack of its finding.
   return socket
     .once('connect', send)
@@ -23,7 +23,7 @@ function floodWithRequests(address: string) {
     .resume();
 }
 
-let flood;
+let flood: Socket;
 
 export const loadRows: RowGroup = {
   // With one node of each kind, `milena dev` would run them all on one event loop.
@@ -32,7 +32,7 @@ export const loadRows: RowGroup = {
     {
       code: 'EVENT_LOOP_SATURATED',
       async produce(operated) {
-        await operated.createTopic('listed', Array(50).fill([1]));
+        await operated.createTopic('listed', Array<number[]>(50).fill([1]));
         flood = floodWithRequests(operated.cluster.bootstrap);
       },
       remedy: (operated) => operated.milena(['quota', 'set', '--client-id', CLIENT_ID, 'request_percentage=10']),

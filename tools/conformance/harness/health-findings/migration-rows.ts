@@ -1,19 +1,21 @@
 // The finding about a migration from ZooKeeper.
 import { match } from 'node:assert/strict';
+import { startApacheZookeeper } from '../apache-zookeeper.ts';
 import { freeAddress, startGateway } from '../live-migration/gateway.ts';
 import { CONTROLLER_IDS, Operator } from '../live-migration/operator.ts';
 import { startZookeeperMode } from '../zookeeper-mode.ts';
 import { OperatedCluster } from './operated-cluster.ts';
 import type { RowGroup } from './run-rows.ts';
 
-let zookeeper;
-let controllerAddresses;
+let zookeeper: Awaited<ReturnType<typeof startApacheZookeeper>>['servers'][number];
+let controllerAddresses: string[];
 
 export const migrationRows: RowGroup = {
   async start(_startCluster, atEnd) {
-    const brokers = await startZookeeperMode({ brokers: 1 });
+    const ensemble = startApacheZookeeper();
+    const brokers = await startZookeeperMode({ brokers: 1, startZookeeper: () => ensemble });
     atEnd(() => brokers.stop());
-    [zookeeper] = brokers.zookeeper.servers;
+    zookeeper = (await ensemble).servers[0]!;
     controllerAddresses = await Promise.all(CONTROLLER_IDS.map(freeAddress));
     const controllerKeys = { 'super.users': 'User:ANONYMOUS', 'zookeeper.session.timeout.ms': '6000' };
     const operator = new Operator({ brokers, controllerAddresses, controllerKeys });
@@ -36,7 +38,7 @@ export const migrationRows: RowGroup = {
         await cluster.createTopic('during-outage', [[1]]).catch(() => {});
       },
       async remedy(cluster, finding) {
-        const edit = (args) => [...args, '--bootstrap-controller', controllerAddresses.join()];
+        const edit = (args: string[]) => [...args, '--bootstrap-controller', controllerAddresses.join()];
         match(await cluster.follow(finding, /^migrate status/, { edit }), /ZooKeeper/);
         zookeeper.start();
       },

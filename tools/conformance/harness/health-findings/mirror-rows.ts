@@ -1,7 +1,7 @@
 // The findings about mirror topics. The source is a second Milena cluster.
 import { match } from 'node:assert';
 import { MIRRORED_RECORDS, startMilenaSource } from '../mirror/milena-source.ts';
-import { clusterOf } from './operated-cluster.ts';
+import { clusterOf, type OperatedCluster } from './operated-cluster.ts';
 import type { Row, RowGroup } from './run-rows.ts';
 
 const SETTINGS = [
@@ -20,7 +20,7 @@ async function mirror() {
 }
 
 /** Removes the link, unless the remedy did, and the topic on both sides. */
-async function restore(operated) {
+async function restore(operated: OperatedCluster) {
   const { mirrorLinks = [] } = await operated.call('MirrorService/ListMirrorLinks');
   for (const { name } of mirrorLinks) {
     await operated.call('MirrorService/FailoverMirror', { name });

@@ -2,31 +2,32 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { capture, run } from '../process.ts';
-import { clusterOf, idsIn, WITHIN_MS, type OperatedCluster } from './operated-cluster.ts';
+import { clusterOf, idsIn, WITHIN_MS, type OperatedCluster, type Finding } from './operated-cluster.ts';
 import type { RowGroup } from './run-rows.ts';
 
 const OFFSETS = '__consumer_offsets';
 
 /** Restarts a broker from a copy of its bundle that has an older version number. */
 async function downgrade(operated: OperatedCluster, id: number) {
-  const { argv } = operated.cluster.process('broker', id);
+  const broker = operated.cluster.process('broker', id);
+  const { argv } = broker;
   const { node } = await operated.call('NodeService/GetNode', { name: `nodes/${id}` });
-  const [, bundle] = argv;
+  const bundle = argv[1]!;
   // Beside the original, the copy finds the same native modules.
   const copy = mkdtempSync(`${dirname(bundle)}-older-`);
   try {
     cpSync(dirname(bundle), copy, { recursive: true });
     const program = join(copy, 'program.js');
-    writeFileSync(program, readFileSync(program, 'utf8').replaceAll(`"${node.version}"`, '"0.0.1"'));
-    argv[1] = join(copy, 'main.js');
+    writeFileSync(program, readFileSync(program, 'utf8').replaceAll(`"${node!.version}"`, '"0.0.1"'));
+    broker.argv = argv.with(1, join(copy, 'main.js'));
     await operated.restart(id);
   } finally {
-    argv[1] = bundle;
+    broker.argv = argv;
     rmSync(copy, { recursive: true });
   }
 }
 
-async function balance(cluster, finding) {
+async function balance(cluster: OperatedCluster, finding: Finding) {
   await cluster.follow(finding, /^cluster balance$/);
   await cluster.follow(finding, /--execute/);
 }
@@ -59,7 +60,7 @@ export const placementRows: RowGroup = {
         Promise.all([1, 2, 3].map((id) => cluster.restart(id, { 'default.replication.factor': 3 }))),
       async remedy(cluster, finding) {
         const [key, value] = capture(/`(\S+=\S+)`/, finding.action).split('=');
-        for (const id of idsIn(finding)) await cluster.restart(id, { [key]: value });
+        for (const id of idsIn(finding)) await cluster.restart(id, { [key!]: value! });
       },
     },
     {

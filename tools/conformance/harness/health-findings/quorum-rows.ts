@@ -100,7 +100,7 @@ export const quorumRows: RowGroup = {
       // The broker gets no metadata, so it cannot stay registered.
       tolerated: ['BROKER_FENCED', 'NO_ACTIVE_BROKER', 'BROKER_UNREACHABLE'],
       // `quorum/recover-without-newest-log` covers the other remedy, a second recovery.
-      remedy: (cluster, finding) => giveUpLog(cluster, idsIn(finding)[0]),
+      remedy: (cluster, finding) => giveUpLog(cluster, idsIn(finding)[0]!),
       endsCluster: true,
     },
   ],

@@ -1,6 +1,7 @@
 // Runs the rows of the table of health findings: each produces a finding, and ends it with the remedy that it names.
+import type { StartCluster, Note } from '../case-context.ts';
 import { expect } from '../process.ts';
-import { label, type OperatedCluster } from './operated-cluster.ts';
+import { label, type OperatedCluster, type Finding, type StartRows } from './operated-cluster.ts';
 
 export interface Row {
   /** The finding that the row proves. */
@@ -14,7 +15,7 @@ export interface Row {
   /** Codes that may also occur, before and after the remedy. */
   tolerated?: string[];
   /** Does what the finding's action says. */
-  remedy: (cluster: OperatedCluster, finding: any) => Promise<unknown>;
+  remedy: (cluster: OperatedCluster, finding: Finding) => Promise<unknown>;
   /** The report after the remedy. Default: no finding. */
   remaining?: string[];
   /** Undoes the rest, for the next row. */
@@ -27,7 +28,7 @@ export interface Row {
  * Rows that share a cluster. `start` gets the case's `startCluster`, and a function that registers a clean-up.
  */
 export interface RowGroup {
-  start: (startCluster: Function, atEnd: (cleanUp: () => unknown) => void) => Promise<OperatedCluster>;
+  start: StartRows;
   rows: Row[];
 }
 
@@ -44,21 +45,21 @@ export async function runRows(
     note,
     afterRows,
   }: {
-    startCluster: Function;
-    note: (text: string) => void;
+    startCluster: StartCluster;
+    note: Note;
     /** Runs on the cluster that a group leaves. */
     afterRows?: (cluster: OperatedCluster) => Promise<void>;
   },
 ) {
   const wanted = process.env.HEALTH_FINDINGS?.split(',');
-  const isWanted = (row) => wanted === undefined || wanted.includes(row.code) || wanted.includes(nameOf(row));
+  const isWanted = (row: Row) => wanted === undefined || wanted.includes(row.code) || wanted.includes(nameOf(row));
   expect(
     groups.some(({ rows }) => rows.some(isWanted)),
     `HEALTH_FINDINGS=${wanted} selects no row`,
   );
-  const failures = [];
-  const cleanUps = [];
-  let cluster;
+  const failures: string[] = [];
+  const cleanUps: (() => unknown)[] = [];
+  let cluster: OperatedCluster | undefined;
   const stopCluster = async () => {
     cluster = undefined;
     for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
@@ -72,7 +73,9 @@ export async function runRows(
         note(`${nameOf(row)}: ${Math.round((performance.now() - startedMs) / 1_000)} s`);
         if (row.endsCluster === true) await stopCluster();
       } catch (error) {
-        failures.push(`${nameOf(row)}: ${error.stack}\n${cluster?.cluster.recentLog() ?? ''}`);
+        failures.push(
+          `${nameOf(row)}: ${error instanceof Error ? error.stack : String(error)}\n${cluster?.cluster.recentLog() ?? ''}`,
+        );
         await stopCluster();
       }
     }
@@ -87,7 +90,7 @@ export async function runRows(
 
 async function runRow(row: Row, cluster: OperatedCluster) {
   const { code, report = [code], tolerated = [], remaining = [] } = row;
-  const untilReport = (when: string, labels) =>
+  const untilReport = (when: string, labels: readonly string[]) =>
     cluster.untilFindings(`the findings [${labels}] ${when}`, (findings) => {
       return `${findings.filter((each) => !tolerated.includes(each.code)).map(label)}` === `${labels}`;
     });
@@ -96,7 +99,7 @@ async function runRow(row: Row, cluster: OperatedCluster) {
   const findings = await untilReport('before the remedy', report);
   await row.remedy(
     cluster,
-    findings.find((each) => each.code === code),
+    findings.find((each) => each.code === code)!,
   );
   await untilReport('after the remedy', remaining);
   if (row.endsCluster === true) return;

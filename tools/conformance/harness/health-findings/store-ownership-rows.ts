@@ -1,21 +1,21 @@
 // The findings about a store that the cluster may not write to, and about objects that it does not delete.
 import { match } from 'node:assert';
 import { untilStoreState } from '../tiered-storage/store-operator.ts';
-import { startDirectoryStore } from '../tiered-storage/test-store.ts';
+import { startDirectoryStore, type TestStore } from '../tiered-storage/test-store.ts';
 import { MIB, untilUploaded } from '../tiered-storage/tiered-topic.ts';
-import { clusterOf, type OperatedCluster } from './operated-cluster.ts';
+import { clusterOf, type OperatedCluster, type NodeKeys } from './operated-cluster.ts';
 import type { RowGroup } from './run-rows.ts';
 
 const NOT_OWNED = 'OBJECT_STORE_NOT_OWNED';
 const UNKNOWN_TOPIC_ID = 'bm90LW91ci10b3BpYy1pZA';
 const UNKNOWN_SEGMENT = `topics/${UNKNOWN_TOPIC_ID}/0/000000000001-0000000000-0123456789abcdef.log`;
 
-let store: ReturnType<typeof startDirectoryStore>;
+let store: TestStore;
 
 const signal = () => new AbortController().signal;
-const withoutDryRun = (args) => args.filter((arg) => arg !== '--dry-run');
+const withoutDryRun = (args: string[]) => args.filter((arg) => arg !== '--dry-run');
 
-async function restartBrokers(operated: OperatedCluster, keys) {
+async function restartBrokers(operated: OperatedCluster, keys: NodeKeys) {
   for (const id of [1, 2]) await operated.restart(id, keys);
 }
 

@@ -2,10 +2,17 @@
 import { match } from 'node:assert';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Writable } from 'node:stream';
+import type { PartitionTiering } from '@milena/proto/admin/tiered_storage';
+import type { Json } from '../clients/admin-messages.ts';
+import type { CliOutputs } from '../clients/cli-outputs.ts';
 import { expect, run, until, withDetails } from '../process.ts';
-import { startDirectoryStore, startS3Store } from '../tiered-storage/test-store.ts';
+import type { S3Fault } from '../tiered-storage/s3-proxy.ts';
+import { startDirectoryStore, startS3Store, type S3Store } from '../tiered-storage/test-store.ts';
 import { clusterOf, WITHIN_MS, type OperatedCluster } from './operated-cluster.ts';
 import type { Row, RowGroup } from './run-rows.ts';
+
+type Tiering = Json<PartitionTiering>;
 
 const BACKUP_KEY = 'the key of the backups of this test cluster';
 const SETTINGS = [
@@ -25,7 +32,7 @@ const UNAVAILABLE = 'OBJECT_STORE_UNAVAILABLE';
 /** The store may fail before the objects of the previous row's topic are deleted. */
 const EARLIER_DELETION = 'OBJECT_DELETION_FAILING';
 
-let store: Awaited<ReturnType<typeof startS3Store>>;
+let store: S3Store;
 /** Undoes what the current row has done. */
 let undo = async () => {};
 
@@ -33,12 +40,20 @@ const signal = () => new AbortController().signal;
 const heal = async () => void (store.proxy.fault = undefined);
 
 /** Waits until `milena topic describe` shows a tiering of partition 0 that `accepts`, and returns the text output. */
-async function untilDescribed(operated: OperatedCluster, topic: string, what: string, accepts) {
-  let last;
+async function untilDescribed(
+  operated: OperatedCluster,
+  topic: string,
+  what: string,
+  accepts: (tiering: Tiering) => boolean,
+) {
+  let last: Tiering | undefined;
   await until(`${topic} ${what}`, WITHIN_MS, async () => {
-    last = JSON.parse(await operated.milena(['topic', 'describe', topic, '-o', 'json']))[0].partitions[0].tiering;
+    const topics: CliOutputs['topic describe'] = JSON.parse(
+      await operated.milena(['topic', 'describe', topic, '-o', 'json']),
+    );
+    last = topics[0]!.partitions[0]!.tiering;
     return last !== undefined && accepts(last);
-  }).catch((error) => Promise.reject(withDetails(error, JSON.stringify(last))));
+  }).catch((error: Error) => Promise.reject(withDetails(error, JSON.stringify(last))));
   return operated.milena(['topic', 'describe', topic]);
 }
 
@@ -57,25 +72,24 @@ async function createUploaded(operated: OperatedCluster, topic: string) {
 }
 
 /** Replaces an object, or deletes it, until `undo`. */
-async function replaceObject(key, content?: Buffer) {
+async function replaceObject(key: string, content?: Buffer) {
   const objects = store.open();
-  const original = await until(
-    `the object ${key}`,
-    WITHIN_MS,
-    async () => (await objects.get(key, Infinity, signal())).value,
-  );
+  const original = await until(`the object ${key}`, WITHIN_MS, async () => {
+    const result = await objects.get(key, Infinity, signal());
+    return result.ok && result.value;
+  });
   await (content === undefined ? objects.delete([key], signal()) : objects.put(key, content, { signal: signal() }));
   undo = async () => void (await objects.put(key, original, { signal: signal() }));
 }
 
 /** Reads the first record of a topic. Does not fail if that takes longer than `seconds`. */
-const readFirst = ({ cluster }, topic: string, seconds: number) =>
+const readFirst = ({ cluster }: OperatedCluster, topic: string, seconds: number) =>
   run('timeout', [`${seconds}`, 'kcat', '-b', cluster.bootstrap, '-C', '-t', topic, '-o', '0', '-c', '1', '-f', '%o'], {
     anyExit: true,
     timeoutMs: 2 * WITHIN_MS,
   });
 
-const brokenStore = (fault: string, reason: string, cause: RegExp): Row => ({
+const brokenStore = (fault: S3Fault, reason: string, cause: RegExp): Row => ({
   code: UNAVAILABLE,
   variant: fault,
   async produce(operated) {
@@ -112,8 +126,8 @@ export const tieringRows: RowGroup = {
         await operated.createTopic('pending', [[1]], TIERED);
         const settings = ['-X', 'transactional.id=open', '-X', 'transaction.timeout.ms=300000'];
         const args = ['-b', operated.cluster.bootstrap, '-P', '-t', 'pending', '-m', '60', ...settings];
-        let stdin;
-        const input = (stream) => (stdin = stream).write(`${'x'.repeat(9_999)}\n`.repeat(RECORDS));
+        let stdin: Writable;
+        const input = (stream: Writable) => (stdin = stream).write(`${'x'.repeat(9_999)}\n`.repeat(RECORDS));
         const producer = run('kcat', args, { input, anyExit: true, timeoutMs: 4 * WITHIN_MS });
         undo = async () => void (stdin.end(), await producer);
       },
@@ -131,8 +145,8 @@ export const tieringRows: RowGroup = {
       async produce(operated) {
         await createUploaded(operated, 'lost');
         const { topic } = await operated.call('TopicService/GetTopic', { name: 'topics/lost' });
-        const keys = (await store.objects(`topics/${topic.uid}/`)).map(({ key }) => key);
-        await replaceObject(keys.find((key) => key.endsWith('.log')));
+        const keys = (await store.objects(`topics/${topic!.uid}/`)).map(({ key }) => key);
+        await replaceObject(keys.find((key) => key.endsWith('.log'))!);
         await readFirst(operated, 'lost', 3);
       },
       async remedy(operated, finding) {

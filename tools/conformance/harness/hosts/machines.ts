@@ -1,8 +1,17 @@
 // Machines as containers in which systemd is process 1. Each runs sshd and the firewall of network.ts.
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import type { DockerEngine } from '../docker.ts';
 import { until, type RunOptions } from '../process.ts';
-import { deniedConnections, firewallOf, OPERATOR_ADDRESS } from './network.ts';
+import { deniedConnectionsBy, firewallOf, OPERATOR_ADDRESS } from './network.ts';
+
+interface JournalEntry {
+  MESSAGE_ID: string;
+  UNIT: string;
+  __REALTIME_TIMESTAMP: string;
+}
+
+export type Machines = ReturnType<typeof defineMachines>;
 
 /** The gateway of the machines' network. Clients run outside the containers, and so connect from this address. */
 const CLIENTS = { roles: ['clients'], address: '10.77.0.1' };
@@ -22,16 +31,33 @@ export const UNIT_EVENTS = {
   failure: 'd9b373ed55a64feb8242e02dbe79a49c',
 };
 
+type RunOnMachine = (name: string, script: string, options?: RunOptions) => Promise<{ stdout: string }>;
+
+const untilBooted = (run: RunOnMachine, name: string) =>
+  until(`${name} to boot`, WITHIN_MS, async () => {
+    const { stdout } = await run(name, 'systemctl is-system-running --wait', { anyExit: true });
+    // A unit that needs hardware may fail in a container.
+    return /^(running|degraded)$/m.test(stdout);
+  });
+
+async function eventsOf(run: RunOnMachine, name: string) {
+  const matches = Object.values(UNIT_EVENTS).map((id) => `MESSAGE_ID=${id}`);
+  const { stdout } = await run(name, `journalctl --merge --output json ${matches.join(' ')}`);
+  const entries: JournalEntry[] = stdout
+    .split('\n')
+    .flatMap((line) => (line.includes('"UNIT":"milena-') ? [JSON.parse(line)] : []));
+  return entries.map(({ MESSAGE_ID: id, UNIT: unit, __REALTIME_TIMESTAMP: timeUs }) => {
+    const event = Object.entries(UNIT_EVENTS).find(([, each]) => each === id)?.[0];
+    return { timeUs: Number(timeUs), text: `${event} ${name} ${basename(unit, '.service')}` };
+  });
+}
+
 /**
  * Returns the machines, which `boot` creates and `remove` removes. The operator has a machine too, named `operator`.
  * @param wanted The roles are those of the table of ports.
  * @param directory A temporary directory with a unique name.
  */
-export function defineMachines(
-  engine: Awaited<ReturnType<typeof import('../docker.ts').startDocker>>,
-  wanted: { name: string; roles: string[] }[],
-  directory: string,
-) {
+export function defineMachines(engine: DockerEngine, wanted: { name: string; roles: string[] }[], directory: string) {
   const { docker } = engine;
   const hosts = wanted.map((host, index) => ({ ...host, address: `10.77.0.${index + 2}` }));
   const everyMachine = [...hosts, { name: 'operator', address: OPERATOR_ADDRESS }];
@@ -39,31 +65,20 @@ export function defineMachines(
   const containerOf = (name: string) => `${network}-${name}`;
   const hostsFile = join(directory, 'hosts');
 
-  /**
-   * @type {(name: string, script: string, options?: RunOptions) => ReturnType<typeof
-   * docker>}
-   */
-  function run(name: string, script: string, options) {
+  function run(name: string, script: string, options?: RunOptions) {
     const args = ['exec', '--interactive', '--workdir', '/root', containerOf(name), 'bash', '-euo', 'pipefail', '-c'];
     return docker([...args, script], { timeoutMs: WITHIN_MS, ...options });
   }
-
-  const untilBooted = (name: string) =>
-    until(`${name} to boot`, WITHIN_MS, async () => {
-      const { stdout } = await run(name, 'systemctl is-system-running --wait', { anyExit: true });
-      // A unit that needs hardware may fail in a container.
-      return /^(running|degraded)$/m.test(stdout);
-    });
 
   async function boot() {
     const image = await engine.loadBaseImage('systemd');
     await docker(['network', 'create', '--subnet', '10.77.0.0/24', '--gateway', CLIENTS.address, network]);
     const names = hosts.flatMap(({ name, address }) => ['--add-host', `${name}:${address}`]);
     for (const { name, address } of everyMachine) {
-      const identity = ['--name', containerOf(name), '--hostname', name.split('.')[0], '--ip', address];
+      const identity = ['--name', containerOf(name), '--hostname', name.split('.')[0]!, '--ip', address];
       const options = [...identity, '--network', network, ...names, ...FOR_SYSTEMD];
       await docker(['run', '--detach', ...options, image, '/lib/systemd/systemd']);
-      await untilBooted(name);
+      await untilBooted(run, name);
     }
     const { stdout: key } = await run('operator', 'ssh-keygen -qt ed25519 -N "" -f .ssh/id_ed25519; cat .ssh/*.pub');
     for (const host of hosts) {
@@ -75,17 +90,7 @@ export function defineMachines(
     writeFileSync(hostsFile, (await run('operator', 'cat /etc/hosts')).stdout);
   }
 
-  async function eventsOf({ name }) {
-    const matches = Object.values(UNIT_EVENTS).map((id) => `MESSAGE_ID=${id}`);
-    const { stdout } = await run(name, `journalctl --merge --output json ${matches.join(' ')}`);
-    const entries = stdout.split('\n').flatMap((line) => (line.includes('"UNIT":"milena-') ? [JSON.parse(line)] : []));
-    return entries.map(({ MESSAGE_ID: id, UNIT: unit, __REALTIME_TIMESTAMP: timeUs }) => {
-      const event = Object.keys(UNIT_EVENTS).find((each) => UNIT_EVENTS[each] === id);
-      return { timeUs, text: `${event} ${name} ${basename(unit, '.service')}` };
-    });
-  }
-
-  const onEachHost = (action) => Promise.all(hosts.map(action));
+  const onEachHost = <Result>(action: (host: { name: string }) => Promise<Result>) => Promise.all(hosts.map(action));
   const withHostNames = ['unshare', '--mount', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"', hostsFile];
 
   return {
@@ -101,18 +106,18 @@ export function defineMachines(
     async completeReboot(name: string) {
       await docker(['wait', containerOf(name)], { timeoutMs: WITHIN_MS });
       await docker(['start', containerOf(name)]);
-      await untilBooted(name);
+      await untilBooted(run, name);
     },
     /** The events of Milena's units on all hosts in their order, such as `stop broker-1.example.com milena-broker`. */
     events: async () =>
-      (await onEachHost(eventsOf))
+      (await onEachHost(({ name }) => eventsOf(run, name)))
         .flat()
         .sort((left, right) => left.timeUs - right.timeUs)
         .map(({ text }) => text),
     /** The connections that the firewalls have denied since each host has booted, as `{ from, to, port }`. */
     async deniedConnections() {
-      const deniedBy = async (host) => {
-        const denied = await deniedConnections(host, (_, command) => run(host.name, command.join(' ')));
+      const deniedBy = async (host: { name: string }) => {
+        const denied = await deniedConnectionsBy((command) => run(host.name, command.join(' ')));
         return denied.map((connection) => ({ ...connection, to: host.name }));
       };
       return (await onEachHost(deniedBy)).flat();

@@ -2,8 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import type { Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
-import { expect, run } from '../process.ts';
+import { expect, run, type RunOptions } from '../process.ts';
 import { readPortTable } from './port-table.ts';
 
 export interface Host {
@@ -33,19 +34,19 @@ const VERDICTS = {
  */
 export const onHost = (host: Host, ...command: string[]) => ['nsenter', `--net=${host.namespace}`, ...command];
 
-function runOn(host, command: string[], options) {
+function runOn(host: Host, command: string[], options?: RunOptions) {
   const [program, ...args] = onHost(host, ...command);
-  return run(program, args, options);
+  return run(program!, args, options);
 }
 
-const nft = (host, script: string) => runOn(host, ['nft', '--file', '-'], { input: script });
+const nft = (host: Host, script: string) => runOn(host, ['nft', '--file', '-'], { input: script });
 
 /**
  * Starts nft, and returns the function that makes it run `script`. Starting a process blocks the runner, so starting
  * one for each host at the end of a cut would prolong the cut on busy cores.
  */
 function prepareNft(host: Host, script: string) {
-  const { promise: stdin, resolve: input } = Promise.withResolvers();
+  const { promise: stdin, resolve: input } = Promise.withResolvers<Writable>();
   const exited = runOn(host, ['nft', '--file', '-'], { input, timeoutMs: CUT_MS_MAX });
   // The caller gets an early failure when it runs the script.
   exited.catch(() => {});
@@ -59,10 +60,11 @@ function prepareNft(host: Host, script: string) {
   };
 }
 
-const addressesOf = (hosts) => `{ ${hosts.map(({ address }) => address).join(', ')} }`;
+const addressesOf = (hosts: readonly Pick<Host, 'address'>[]) =>
+  `{ ${hosts.map(({ address }) => address).join(', ')} }`;
 
 /** The nft rules that open SSH and the ports of the manual on `host`, each only for those of `hosts` that use it. */
-export function firewallOf(host, hosts) {
+export function firewallOf(host: Pick<Host, 'roles'>, hosts: readonly Pick<Host, 'roles' | 'address'>[]) {
   const sources = [...hosts, { roles: ['operator'], address: OPERATOR_ADDRESS }];
   const open = readPortTable()
     .filter(({ roles }) => roles.some((role) => host.roles.includes(role)))
@@ -115,9 +117,14 @@ export async function createHosts(wanted: { name: string; roles: string[] }[], d
 }
 
 /** The connections that the firewall of `host` has denied, as `{ from, port }`. */
-export async function deniedConnections(host, runOnHost = runOn) {
-  const { stdout } = await runOnHost(host, ['nft', 'list', 'set', 'ip', 'firewall', 'denied']);
-  return [...stdout.matchAll(/(\d+\.\d+\.\d+\.\d+) \. (\d+)/g)].map(([, from, port]) => ({ from, port }));
+export async function deniedConnections(host: Host) {
+  return deniedConnectionsBy((command) => runOn(host, command));
+}
+
+/** Like `deniedConnections`, for the host on which `runOnHost` runs a command. */
+export async function deniedConnectionsBy(runOnHost: (command: string[]) => Promise<{ stdout: string }>) {
+  const { stdout } = await runOnHost(['nft', 'list', 'set', 'ip', 'firewall', 'denied']);
+  return [...stdout.matchAll(/(\d+\.\d+\.\d+\.\d+) \. (\d+)/g)].map(([, from, port]) => ({ from: from!, port: port! }));
 }
 
 /** Keeps the packets of `senders` from `receivers`. Returns a function that ends the cut. */
@@ -142,7 +149,7 @@ export async function cutLinks({
  * Makes the link of `host` slow, with a queue in which packets wait for up to 400 ms. This needs no netem, which
  * small kernels lack. Returns a function that ends the delay.
  */
-export async function delayLink(host) {
+export async function delayLink(host: Host) {
   const queue = ['tbf', 'rate', '4mbit', 'burst', '16kb', 'latency', '400ms'];
   await runOn(host, ['tc', 'qdisc', 'add', 'dev', 'eth0', 'root', ...queue]);
   return () => runOn(host, ['tc', 'qdisc', 'del', 'dev', 'eth0', 'root']);

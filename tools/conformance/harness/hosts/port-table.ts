@@ -5,7 +5,7 @@ import { join } from 'node:path';
 const PAGE = join(import.meta.dirname, '../../../../docs/operate/production-deployment.md');
 
 /** The roles of the hosts that each phrase of the column "used by" stands for. */
-const SOURCES = {
+const SOURCES: Record<string, string[]> = {
   'Kafka clients': ['clients', 'operator'],
   'all services': ['controller', 'broker', 'gateway', 'shim', 'registry'],
   operators: ['operator'],
@@ -27,13 +27,13 @@ const SOURCES = {
 export function readPortTable(): { ports: number[]; roles: string[]; sourceRoles: string[] }[] {
   const rows = [...readFileSync(PAGE, 'utf8').matchAll(/^\| (\d[\d, ]*)\|([^|]+)\|([^|]+)\|$/gm)];
   if (rows.length === 0) throw new Error(`${PAGE} has no table of ports`);
-  const items = (cell) => cell.split(',').map((item) => item.trim());
+  const items = (cell: string) => cell.split(',').map((item) => item.trim());
   return rows.map(([, ports, roles, usedBy]) => ({
-    ports: items(ports).map(Number),
-    roles: items(roles),
-    sourceRoles: items(usedBy).flatMap((phrase) => {
+    ports: items(ports!).map(Number),
+    roles: items(roles!),
+    sourceRoles: items(usedBy!).flatMap((phrase) => {
       if (!(phrase in SOURCES)) throw new Error(`unknown user of a port in ${PAGE}: "${phrase}"`);
-      return SOURCES[phrase];
+      return SOURCES[phrase]!;
     }),
   }));
 }

@@ -27,7 +27,7 @@ export function parseExpectedFailures(text: string): ExpectedFailure[] {
       const [, test, failure] = /^ {2}(\w+#\w+): (.+)$/.exec(line) ?? [];
       if (test === undefined) throw reject('an entry must look like "  CLASS#METHOD: FAILURE"');
       if (kind === '' || !hasReason) throw reject('an entry needs a heading and a reason above it');
-      entries.push({ test, failure, kind });
+      entries.push({ test, failure: failure!, kind });
     } else if (!line.startsWith('#')) {
       hasReason = line !== '';
     }

@@ -1,8 +1,6 @@
 // What the cases in kafka-tests/ have in common.
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect } from '../process.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { findTests, runTests, selectTests, type TestResult } from './run-tests.ts';
 import { SUITES } from './suites.ts';
 
@@ -17,8 +15,8 @@ export async function runSuite(suite: keyof typeof SUITES, note: (text: string) 
   expect(unlisted.length === 0, `suites.ts does not list ${unlisted.join(', ')}`);
   const tests = selectTests(all, SUITES[suite]);
   const results: TestResult[] = [];
-  const logDirectory = mkdtempSync(join(tmpdir(), 'milena-kafka-tests-'));
-  const report = (result) => {
+  const logDirectory = temporaryDirectory('milena-kafka-tests');
+  const report = (result: TestResult) => {
     results.push(result);
     if (result.attempt > 1) note(`${result.test.name} ran ${result.attempt} times`);
   };

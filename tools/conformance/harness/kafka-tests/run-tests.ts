@@ -66,7 +66,7 @@ export async function runTests(
   }: { jobs: number; attempts: number; logDirectory: string; report: (result: TestResult) => void },
 ) {
   const classes = Map.groupBy(tests, ({ className }) => className).values();
-  const runJob = async (_, index: number) => {
+  const runJob = async (_: unknown, index: number) => {
     const worker = new TestWorker(join(logDirectory, `job-${index + 1}.log`));
     // The jobs share the iterator, so each takes the next class that no other has taken.
     for (const ofClass of classes) for (const test of ofClass) report(await runTest(worker, test, attempts));

@@ -30,8 +30,12 @@ function positiveInteger(name: string, text: string) {
 
 function withoutMatchingResult(tests: Test[]) {
   const lines = existsSync(resultsFile) ? readFileSync(resultsFile, 'utf8').trim().split('\n') : [];
-  const saved = new Map(lines.map((line) => JSON.parse(line)).map(({ name, failures }) => [name, failures]));
-  return tests.filter(({ name, expected }) => !saved.has(name) || mismatches(saved.get(name), expected).length > 0);
+  const saved = new Map(
+    lines
+      .map((line): { name: string; failures: string[] } => JSON.parse(line))
+      .map(({ name, failures }) => [name, failures]),
+  );
+  return tests.filter(({ name, expected }) => !saved.has(name) || mismatches(saved.get(name)!, expected).length > 0);
 }
 
 function report({ test, failures, problems, attempt, seconds }: TestResult) {

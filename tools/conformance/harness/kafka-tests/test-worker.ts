@@ -1,13 +1,12 @@
 // The JVM that runs Apache Kafka's tests, one at a time: java/TestWorker.java.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, mkdtempSync, openSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { closeSync, openSync, rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import type { Readable } from 'node:stream';
+
 import { milena } from '../cluster.ts';
 import { kafkaTestsClassPath } from '../prerequisites.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 
 const TEST_TIMEOUT_MS = 300_000;
 /** The tests are short, so a fast start matters more than optimized code. */
@@ -36,7 +35,10 @@ export class TestWorker {
     child.stdin?.write(`${test} ${cluster}\n`);
     const { done, value } = await lines.next();
     clearTimeout(timer);
-    if (!done) return JSON.parse(value).failures.map((failure) => failure.replaceAll(/\s+/g, ' '));
+    if (!done) {
+      const { failures }: { failures: string[] } = JSON.parse(value);
+      return failures.map((failure) => failure.replaceAll(/\s+/g, ' '));
+    }
     await this.stop();
     return [child.killed ? `the test took more than ${TEST_TIMEOUT_MS} ms` : `the JVM exited with ${child.exitCode}`];
   }
@@ -52,7 +54,7 @@ export class TestWorker {
 }
 
 function startJvm(classPath: string, logFile: string) {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-kafka-tests-'));
+  const directory = temporaryDirectory('milena-kafka-tests');
   const properties = [
     `-Djava.io.tmpdir=${directory}`,
     `-Dmilena.node=${process.execPath}`,
@@ -66,6 +68,6 @@ function startJvm(classPath: string, logFile: string) {
   closeSync(log);
   // `run` reports a JVM that has exited.
   child.stdin?.on('error', () => {});
-  const input = child.stdout as Readable;
+  const input = child.stdout!;
   return { child, directory, exited: once(child, 'exit'), lines: createInterface({ input })[Symbol.asyncIterator]() };
 }

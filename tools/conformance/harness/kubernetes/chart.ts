@@ -70,7 +70,7 @@ export const variants = {
 };
 
 /** The manifests of the release `milena` in the namespace `kafka`, as YAML. Rejects with Helm's error. */
-export async function renderChart(values, directory = chart) {
+export async function renderChart(values: object, directory = chart) {
   const args = ['template', 'milena', directory, '--namespace', 'kafka', '--kube-version', '1.34.3', '--values', '-'];
   return (await run(helm(), args, { input: JSON.stringify(values) })).stdout;
 }

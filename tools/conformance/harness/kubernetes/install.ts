@@ -21,7 +21,7 @@ export async function checkMachine() {
 }
 
 /** Builds the image that holds the namespaces of a pod, because the node cannot pull Kubernetes' own. */
-async function buildPauseImage(into) {
+async function buildPauseImage(into: string) {
   const context = join(into, 'pause');
   const buildah = ['--root', join(context, 'root'), '--runroot', join(context, 'run'), '--storage-driver', 'vfs'];
   mkdirSync(context);
@@ -34,7 +34,7 @@ async function buildPauseImage(into) {
 }
 
 /** Installs the programs of {@link kubernetesPackages} and `pause.tar` into a directory. */
-export async function installKubernetes(into) {
+export async function installKubernetes(into: string) {
   for (const [name, packages] of Object.entries(kubernetesPackages))
     await installCondaPackages(join(into, name), packages);
   await buildPauseImage(into);

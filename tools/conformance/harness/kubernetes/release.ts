@@ -1,6 +1,7 @@
 // Installs and upgrades releases of the chart, and replaces their pods and volumes.
-import { expect, untilSlowly } from '../process.ts';
+import { expect, untilSlowly, type RunOptions } from '../process.ts';
 import { chart } from './chart.ts';
+import type { Kubernetes, KubernetesObject } from './kubernetes.ts';
 
 /** The time for one pod to start and become ready on a busy machine. */
 const podReadyMs = 180_000;
@@ -8,14 +9,16 @@ const podReadyMs = 180_000;
 /** Longer than the five minutes for which Helm waits for a hook. */
 const helmMs = 330_000;
 
-const isReady = ({ metadata, status }) =>
+const isReady = ({ metadata, status }: KubernetesObject) =>
   metadata.deletionTimestamp === undefined &&
   status.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
 
 /** The release `name` in `namespace` of a node from `startKubernetes`. */
-export function releaseOf(kubernetes, { name, namespace }) {
-  const kubectl = (args, options) => kubernetes.kubectl(['--namespace', namespace, ...args], options);
-  const get = (...args: string[]) => kubernetes.get('--namespace', namespace, ...args);
+export function releaseOf(kubernetes: Kubernetes, { name, namespace }: { name: string; namespace: string }) {
+  const kubectl = (args: readonly string[], options?: RunOptions) =>
+    kubernetes.kubectl(['--namespace', namespace, ...args], options);
+  const get = <Output = { items: KubernetesObject[] }>(...args: string[]) =>
+    kubernetes.get<Output>('--namespace', namespace, ...args);
   // The pod of the hook's Job belongs to no workload, and remains after a failure.
   const selector = `app.kubernetes.io/instance=${name},app.kubernetes.io/component!=scale-brokers`;
   const pods = async () => (await get('pods', '--selector', selector)).items;
@@ -26,11 +29,11 @@ export function releaseOf(kubernetes, { name, namespace }) {
       const { items } = await get('statefulsets,deployments,pods', '--selector', selector);
       const current = items.filter(({ kind }) => kind === 'Pod');
       const workloads = items.filter(({ kind }) => kind !== 'Pod');
-      const crashed = current.find(({ status }) => status.containerStatuses?.[0].restartCount > 0);
+      const crashed = current.find(({ status }) => (status.containerStatuses?.[0]!.restartCount ?? 0) > 0);
       expect(crashed === undefined, `the container of ${crashed?.metadata.name} has restarted`);
-      const isUpdated = ({ metadata, spec, status }) =>
+      const isUpdated = ({ metadata, spec, status }: KubernetesObject) =>
         status.observedGeneration === metadata.generation && status.updatedReplicas === spec.replicas;
-      const replicas = workloads.reduce((sum, { spec }) => sum + spec.replicas, 0);
+      const replicas = workloads.reduce((sum, { spec }) => sum + spec.replicas!, 0);
       return workloads.every(isUpdated) && current.length === replicas && current.every(isReady);
     });
   }
@@ -40,25 +43,26 @@ export function releaseOf(kubernetes, { name, namespace }) {
     settled,
     kubectl,
     /** Installs the release, or merges `values` into those that it has. Resolves when the rollout is complete. */
-    async apply(values, options = []) {
+    async apply(values: object, options: readonly string[] = []) {
       const args = ['upgrade', '--install', name, chart, '--namespace', namespace, '--reuse-values', '--values', '-'];
       await kubernetes.helm([...args, ...options], { input: JSON.stringify(values), timeoutMs: helmMs });
       await settled();
     },
     /** Rolls the release back to a revision. Resolves when the rollout is complete. */
-    async rollBack(revision) {
+    async rollBack(revision: number) {
       await kubernetes.helm(['rollback', name, `${revision}`, '--namespace', namespace], { timeoutMs: helmMs });
       await settled();
     },
     /** Runs `milena` in the release's CLI pod, and returns its standard output. */
-    cli: async (...args) => (await kubectl(['exec', `deployment/${name}-cli`, '--', 'milena', ...args])).stdout,
+    cli: async (...args: string[]) =>
+      (await kubectl(['exec', `deployment/${name}-cli`, '--', 'milena', ...args])).stdout,
     /** The log directory of a controller or broker pod, as a path of this machine. */
-    async logDirectory(pod) {
-      const claim = await get('persistentvolumeclaim', `data-${pod}`);
-      return `${(await get('persistentvolume', claim.spec.volumeName)).spec.local.path}/data`;
+    async logDirectory(pod: string) {
+      const claim = await get<KubernetesObject>('persistentvolumeclaim', `data-${pod}`);
+      return `${(await get<KubernetesObject>('persistentvolume', claim.spec.volumeName!)).spec.local!.path}/data`;
     },
     /** Deletes a pod and its claim, so that the StatefulSet creates both again. */
-    async replaceVolume(pod) {
+    async replaceVolume(pod: string) {
       await kubectl(['delete', 'persistentvolumeclaim', `data-${pod}`, '--wait=false']);
       await kubectl(['delete', 'pod', pod]);
       await settled();
@@ -76,3 +80,5 @@ export function releaseOf(kubernetes, { name, namespace }) {
     },
   };
 }
+
+export type HelmRelease = ReturnType<typeof releaseOf>;

@@ -1,12 +1,21 @@
 // The steps of the Kubernetes case that change `broker.replicas`. They begin and end with three brokers.
 import { deepStrictEqual, match, rejects } from 'node:assert/strict';
+import type { Broker } from '@milena/proto/admin/broker';
+import type { SparseJson } from '../clients/admin-messages.ts';
 import { expect, untilSlowly } from '../process.ts';
+import type { HelmRelease } from './release.ts';
 
 const replicas = (count: number) => ({ broker: { replicas: count } });
 
 /** The steps by name, for a release at revision 1. `admin.broker(id)` returns the response of GetBroker. */
-export function scalingSteps({ release, admin }) {
-  const expectMode = async (id: number, mode: string) => match((await admin.broker(id)).mode, new RegExp(`_${mode}$`));
+export function scalingSteps({
+  release,
+  admin,
+}: {
+  release: HelmRelease;
+  admin: { broker(id: number): Promise<SparseJson<Broker>> };
+}) {
+  const expectMode = async (id: number, mode: string) => match((await admin.broker(id)).mode!, new RegExp(`_${mode}$`));
   const brokerPods = async () =>
     (await release.pods()).flatMap(({ metadata: { name, uid, deletionTimestamp } }) =>
       name.startsWith('milena-broker-') && deletionTimestamp === undefined ? [uid] : [],
@@ -14,14 +23,14 @@ export function scalingSteps({ release, admin }) {
   async function scaleUp() {
     await release.apply(replicas(4));
     await release.cli('cluster', 'balance', '--execute');
-    expect((await admin.broker(4)).replicaCount > 0, 'the balance gave broker 4 no replica');
+    expect((await admin.broker(4)).replicaCount! > 0, 'the balance gave broker 4 no replica');
   }
-  async function scaleDown(change) {
+  async function scaleDown(change: () => Promise<void>) {
     await change();
     await expectMode(4, 'DECOMMISSIONED');
     deepStrictEqual([(await admin.broker(4)).replicaCount ?? 0, (await brokerPods()).length], [0, 3]);
   }
-  async function expectFailure(upgrade, message: RegExp) {
+  async function expectFailure(upgrade: () => Promise<void>, message: RegExp) {
     const before = await brokerPods();
     await rejects(upgrade(), message);
     deepStrictEqual(await brokerPods(), before, 'the failed upgrade removed a pod');

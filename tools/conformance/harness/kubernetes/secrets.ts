@@ -4,13 +4,16 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { milena } from '../cluster.ts';
 import { run } from '../process.ts';
-import { nodeAddress } from './kubernetes.ts';
+import { nodeAddress, type Kubernetes } from './kubernetes.ts';
 
 /**
  * Creates a CA in `directory`, and the secrets of the release `milena` in `namespace`. `directory` then also has
  * `ca.crt` and the client certificate `admin.pem`. Returns the password of `admin`.
  */
-export async function createSecrets(kubernetes, { namespace, directory }) {
+export async function createSecrets(
+  kubernetes: Kubernetes,
+  { namespace, directory }: { namespace: string; directory: string },
+) {
   const domain = `${namespace}.svc.cluster.local`;
   const certificates = {
     controller: { role: 'controller', hosts: [`*.milena-controller.${domain}`] },
@@ -20,7 +23,7 @@ export async function createSecrets(kubernetes, { namespace, directory }) {
     registry: { role: 'registry', hosts: [`milena-registry.${domain}`] },
   };
   const cli = (...args: string[]) => run(process.execPath, [milena, ...args]);
-  const secret = (name: string, stringData) => ({
+  const secret = (name: string, stringData: Record<string, string>) => ({
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: { name, namespace },

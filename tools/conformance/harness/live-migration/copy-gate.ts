@@ -8,13 +8,14 @@ import { reservePort } from '../properties.ts';
  * Starts a proxy for the controllers' connections to one ZooKeeper server. The proxy forwards the first claim of
  * /controller, and then holds back all requests until `open()`. Returns `connect`, the connect string with the chroot.
  */
-export async function startCopyGate(zookeeperConnect) {
+export async function startCopyGate(zookeeperConnect: string) {
   const { hostname, port, pathname } = new URL(`zookeeper://${zookeeperConnect}`);
-  const opened = Promise.withResolvers();
+  const opened = Promise.withResolvers<undefined>();
   let isClaimed = false;
 
   async function forward(client: Socket, server: Socket) {
-    for await (const chunk of client) {
+    const chunks: AsyncIterable<Buffer> = client;
+    for await (const chunk of chunks) {
       if (isClaimed) await opened.promise;
       server.write(chunk);
       isClaimed ||= chunk.includes('kraftControllerEpoch');

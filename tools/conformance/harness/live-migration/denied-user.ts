@@ -15,17 +15,17 @@ export const DENIED_USER_JAAS =
  * Requests the metadata of `topic` from each SASL listener in `addresses`, as a user who has no access to it. `stop()`
  * returns the number of denied requests, and throws if any request was not denied.
  */
-export function startDeniedUser(addresses, topic: string) {
+export function startDeniedUser(addresses: readonly string[], topic: string) {
   const denials = new Map(addresses.map((address) => [address, 0]));
-  const allowed = [];
+  const allowed: string[] = [];
   let isRunning = true;
 
-  async function probe(address: string, { call }) {
+  async function probe(address: string, { call }: Awaited<ReturnType<typeof kafkaConnection>>) {
     await call(protocol.saslHandshake, { mechanism: 'PLAIN' });
     await call(protocol.saslAuthenticate, { authBytes: Buffer.from('\0mallory\0secret') });
     while (isRunning) {
-      const [{ errorCode }] = (await call(protocol.metadata, metadataRequest([topic]))).topics;
-      if (errorCode === TOPIC_AUTHORIZATION_FAILED) denials.set(address, denials.get(address) + 1);
+      const { errorCode } = (await call(protocol.metadata, metadataRequest([topic]))).topics[0]!;
+      if (errorCode === TOPIC_AUTHORIZATION_FAILED) denials.set(address, denials.get(address)! + 1);
       else allowed.push(`error code ${errorCode} from ${address} at ${new Date().toISOString()}`);
       await delay(INTERVAL_MS);
     }

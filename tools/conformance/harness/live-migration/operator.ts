@@ -2,11 +2,23 @@
 import { equal } from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { Cluster, milena } from '../cluster.ts';
+import type { CliOutputs } from '../clients/cli-outputs.ts';
+import { Cluster, milena, type ClusterProcess } from '../cluster.ts';
 import { milenaExits, pageCommands, pageLines } from '../page-commands.ts';
 import { expect, until } from '../process.ts';
 import { parseProperties, readProperties, reservePort, writeProperties } from '../properties.ts';
+import type { ZookeeperModeCluster } from '../zookeeper-mode.ts';
 import { callBroker, metadataRequest, protocol } from './kafka-calls.ts';
+
+/** A broker's configuration: the original one, that of step 4 of the page, or that of step 5. */
+export type BrokerMode = 'zookeeper' | 'migrating' | 'kraft';
+
+interface RunStepOptions {
+  /** The expected exit code. */
+  code?: number;
+  more?: readonly string[];
+  cwd?: string;
+}
 
 export const PAGE = 'migrate/zookeeper-to-kraft.md';
 /** Matches the page's command that shows the status without waiting. */
@@ -16,25 +28,27 @@ const AUTHORIZER = { 'authorizer.class.name': 'kafka.security.authorizer.AclAuth
 const COMMANDS = pageCommands(PAGE, {}).map((args) => args.join(' '));
 const WITHIN_MS = 120_000;
 
-const withoutZookeeper = (keys) =>
+const withoutZookeeper = (keys: Record<string, string>) =>
   Object.fromEntries(Object.entries(keys).filter(([key]) => !/^(zookeeper\.|broker\.id$)/.test(key)));
-const configOf = ({ argv, cwd }) => resolve(cwd, argv.at(-1));
+const configOf = ({ argv, cwd }: ClusterProcess) => resolve(cwd, argv.at(-1)!);
 
 /** Migrates `brokers`, a cluster in ZooKeeper mode. `quorum` holds the controllers of the current attempt. */
 export class Operator {
+  readonly brokers: ZookeeperModeCluster;
+  quorum: Cluster;
   /** The commands of the page that have not run yet. */
   unusedCommands = new Set(COMMANDS);
   #options;
-  #examples;
+  #examples: Record<string, string>;
   #zookeeperModeKeys;
 
   constructor(options: {
-    brokers: any;
+    brokers: ZookeeperModeCluster;
     controllerAddresses: string[];
     /** Added to the configuration that the page shows. */
     controllerKeys: Record<string, string>;
     /** Client properties for the commands that connect to a controller. */
-    commandConfig?: string;
+    commandConfig?: string | undefined;
   }) {
     const { brokers, controllerAddresses } = options;
     this.#options = options;
@@ -45,11 +59,11 @@ export class Operator {
       'broker-1:9092': brokers.bootstrap,
       ...Object.fromEntries(controllerAddresses.map((address, index) => [`controller-${index + 1}:9093`, address])),
     };
-    const keysOf = (id) => readProperties(configOf(brokers.process('broker', id)));
+    const keysOf = (id: number) => readProperties(configOf(brokers.process('broker', id)));
     this.#zookeeperModeKeys = new Map(brokers.ids('broker').map((id) => [id, keysOf(id)]));
   }
 
-  #quorumOf(processes) {
+  #quorumOf(processes: ClusterProcess[]) {
     const { data, errors, log } = this.brokers;
     return new Cluster({ ready: { bootstrap: '', processes }, data: join(data, 'quorum'), errors, log });
   }
@@ -57,8 +71,8 @@ export class Operator {
   #command(pattern: RegExp) {
     const index = COMMANDS.findIndex((line) => pattern.test(line));
     expect(index >= 0, `the manual has no command that matches ${pattern}`);
-    this.unusedCommands.delete(COMMANDS[index]);
-    const args = pageCommands(PAGE, this.#examples)[index];
+    this.unusedCommands.delete(COMMANDS[index]!);
+    const args = pageCommands(PAGE, this.#examples)[index]!;
     const { commandConfig } = this.#options;
     const isSecured = commandConfig !== undefined && args.includes('--bootstrap-controller');
     return isSecured ? [...args, '--command-config', commandConfig] : args;
@@ -72,8 +86,8 @@ export class Operator {
   }
 
   /** Runs the first command of the page that matches `pattern`, with `more` arguments, and expects an exit code. */
-  run(pattern: RegExp, { code = 0, more = [] as string[], cwd = this.brokers.data } = {}) {
-    return milenaExits(code, [...this.#command(pattern), ...more], { cwd, timeoutMs: WITHIN_MS + 30_000 });
+  run<Output = unknown>(pattern: RegExp, { code = 0, more = [], cwd = this.brokers.data }: RunStepOptions = {}) {
+    return milenaExits<Output>(code, [...this.#command(pattern), ...more], { cwd, timeoutMs: WITHIN_MS + 30_000 });
   }
 
   /** Waits for a phase, and returns the status. A later phase is an error. */
@@ -81,7 +95,7 @@ export class Operator {
     const isOnPage = COMMANDS.some((command) => command.endsWith(`--wait ${phase}`));
     const pattern = isOnPage ? new RegExp(`--wait ${phase}$`) : STATUS;
     const more = [...(isOnPage ? [] : ['--wait', phase]), '--timeout', `${WITHIN_MS}ms`];
-    const { json } = await this.run(pattern, { more });
+    const { json } = await this.run<CliOutputs['migrate status']>(pattern, { more });
     equal(json.phase, phase, JSON.stringify(json));
     return json;
   }
@@ -89,14 +103,16 @@ export class Operator {
   /** Steps 1 to 3: formats three controllers, with `set` added to their keys, and starts those in `started`. */
   async provisionQuorum({ started = CONTROLLER_IDS, set = {} } = {}) {
     const { controllerAddresses, controllerKeys } = this.#options;
-    this.#examples['"$CLUSTER_ID"'] = (await this.run(/^migrate check --zookeeper/)).json.clusterId;
+    this.#examples['"$CLUSTER_ID"'] = (
+      await this.run<CliOutputs['migrate check']>(/^migrate check --zookeeper/)
+    ).json.clusterId!;
     const processes = [];
     for (const [index, id] of CONTROLLER_IDS.entries()) {
       const cwd = join(this.quorum.data, `${id}`);
-      const address = controllerAddresses[index];
+      const address = controllerAddresses[index]!;
       const argv = [process.execPath, milena, ...this.#command(/^server/)];
       const monitor = `127.0.0.1:${await reservePort()}`;
-      const node = { role: 'controller', id, listeners: { CONTROLLER: address, monitor }, argv, cwd };
+      const node: ClusterProcess = { role: 'controller', id, listeners: { CONTROLLER: address, monitor }, argv, cwd };
       const own = { 'node.id': id, listeners: `CONTROLLER://${address}`, 'log.dirs': join(cwd, 'data') };
       const keys = { ...this.#keys('process.roles=controller'), ...own, ...AUTHORIZER, ...controllerKeys, ...set };
       mkdirSync(cwd, { recursive: true });
@@ -109,8 +125,8 @@ export class Operator {
   }
 
   /** Writes a broker's configuration: the original one, that of step 4, or that of step 5. */
-  configureBroker(id: number, mode: 'zookeeper' | 'migrating' | 'kraft') {
-    const zookeeper = this.#zookeeperModeKeys.get(id);
+  configureBroker(id: number, mode: BrokerMode) {
+    const zookeeper = this.#zookeeperModeKeys.get(id)!;
     const quorumServers = `controller.quorum.bootstrap.servers=${this.#options.controllerAddresses.join()}`;
     const migrating = { ...zookeeper, ...this.#keys(quorumServers) };
     const kraft = { ...withoutZookeeper(migrating), ...this.#keys('process.roles=broker'), ...AUTHORIZER };
@@ -123,7 +139,7 @@ export class Operator {
     equal(await this.brokers.exited('broker', id, WITHIN_MS), 0, `broker ${id} did not shut down cleanly`);
   }
 
-  startBroker(id: number, mode: string) {
+  startBroker(id: number, mode: BrokerMode) {
     this.configureBroker(id, mode);
     this.brokers.restart('broker', id);
   }
@@ -146,7 +162,7 @@ export class Operator {
   }
 
   /** Rolling restart of the brokers `ids` into a mode of `configureBroker`. */
-  async rollBrokers(mode: string, ids = this.brokers.ids('broker')) {
+  async rollBrokers(mode: BrokerMode, ids = this.brokers.ids('broker')) {
     for (const id of ids) {
       await this.stopBroker(id);
       this.startBroker(id, mode);
@@ -167,14 +183,14 @@ export class Operator {
   }
 
   /** Runs `milena migrate rollback`. */
-  rollBack(options) {
+  rollBack(options?: RunStepOptions) {
     return this.run(/^migrate rollback --bootstrap-controller/, options);
   }
 
   /** Checks that a broker is the controller again and that /migration is gone, then removes the quorum. */
   async removeQuorum() {
     const isBroker = async () =>
-      this.brokers.ids('broker').includes((await this.brokers.znode('/controller'))?.brokerid);
+      this.brokers.ids('broker').includes((await this.brokers.znode('/controller'))?.brokerid ?? -1);
     await until('a broker to be elected', WITHIN_MS, isBroker);
     equal(await this.brokers.znode('/migration'), undefined);
     await this.quorum.stop();

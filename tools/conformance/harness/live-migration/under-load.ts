@@ -8,6 +8,12 @@ import { createMetadataChanges } from './metadata-changes.ts';
 import { CONTROLLER_IDS, Operator, PAGE } from './operator.ts';
 import { startWorkload } from './workload.ts';
 
+/** What a scenario of `migrateUnderLoad` gets. */
+export interface MigrationFixture {
+  operator: Operator;
+  expectService: (step: string) => Promise<void>;
+}
+
 export const MIGRATION_NEEDS = ['kcat', 'python', 'zookeeperTools'];
 export const MIGRATION_SOURCES = [
   'libs/server/zookeeper-migration/',
@@ -36,7 +42,7 @@ const BROKER_KEYS = {
  */
 export async function migrateUnderLoad(
   note: (text: string) => void,
-  scenario: (fixture: { operator: Operator; expectService: (step: string) => Promise<void> }) => Promise<void>,
+  scenario: (fixture: MigrationFixture) => Promise<void>,
   options: {
     startZookeeper?: () => Promise<{ address: string; stop(): unknown }>;
     brokerKeys?: Record<string, string>;
@@ -53,12 +59,12 @@ export async function migrateUnderLoad(
   const controllerKeys = { ...SHARED_KEYS, ...options.controllerKeys };
   const operator = new Operator({ brokers, controllerAddresses, controllerKeys, commandConfig });
   const changeMetadata = createMetadataChanges(brokers.bootstrap.split(','));
-  let workload;
+  let workload: Awaited<ReturnType<typeof startWorkload>> | undefined;
   let lastStep = 'the start';
   async function expectService(step: string) {
     lastStep = step;
     await changeMetadata();
-    await workload.expectProgress();
+    await workload!.expectProgress();
   }
   try {
     workload = await startWorkload(brokers);
@@ -76,7 +82,7 @@ export async function migrateUnderLoad(
 }
 
 /** Steps 5 to 7 from the phase HYBRID on, and then the end of ZooKeeper. */
-export async function finishMigration({ operator, expectService }) {
+export async function finishMigration({ operator, expectService }: MigrationFixture) {
   await operator.expectPhase('HYBRID');
   await expectService('the copy');
   await operator.rollBrokers('kraft');

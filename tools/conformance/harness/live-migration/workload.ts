@@ -1,10 +1,10 @@
 // The clients that run throughout a migration: producer -> `input` -> transactional pipeline -> `output` -> group.
-import { shared, startMember } from '../clients/group-member.ts';
+import { shared, startMember, type GroupMember } from '../clients/group-member.ts';
 import { readAll } from '../clients/kcat.ts';
-import { verifyLoad, startLoad } from '../clients/load.ts';
+import { verifyLoad, startLoad, type LoadRow } from '../clients/load.ts';
 import { startPipeline } from '../clients/pipeline.ts';
-import { milena } from '../cluster.ts';
-import { expect, run, until } from '../process.ts';
+import { milena, type Cluster } from '../cluster.ts';
+import { expect, run, until, type RunOptions } from '../process.ts';
 import { startDeniedUser } from './denied-user.ts';
 
 const PARTITIONS = 3;
@@ -27,8 +27,8 @@ const MEMBER = {
   'auto.commit.interval.ms': 5_000,
 };
 
-async function createTopicsAndUser({ bootstrap }) {
-  const command = (words: string, options) =>
+async function createTopicsAndUser({ bootstrap }: Cluster) {
+  const command = (words: string, options?: RunOptions) =>
     run(process.execPath, [milena, ...words.split(' '), '-b', bootstrap], options);
   for (const topic of ['input', 'output'])
     await command(`topic create ${topic} --partitions ${PARTITIONS} --replication-factor 3`);
@@ -38,9 +38,9 @@ async function createTopicsAndUser({ bootstrap }) {
 }
 
 /** Measures the longest time in which the members received no record of some partition. */
-function watchPauses(members) {
+function watchPauses(members: readonly GroupMember[]) {
   const counted = members.map(() => 0);
-  const lastAt = new Map();
+  const lastAt = new Map<number, number>();
   let longestMs = 0;
   const timer = setInterval(() => {
     const now = performance.now();
@@ -56,7 +56,7 @@ function watchPauses(members) {
 }
 
 /** Throws unless `values` has every acknowledged value exactly once, and no other value. */
-function expectExactlyOnce(where: string, values, rows) {
+function expectExactlyOnce(where: string, values: readonly string[], rows: readonly LoadRow[]) {
   const distinct = new Set(values);
   const lost = rows.filter(({ value }) => !distinct.has(value)).length;
   const duplicated = values.length - distinct.size;
@@ -65,7 +65,7 @@ function expectExactlyOnce(where: string, values, rows) {
 }
 
 /** Starts the clients, and resolves when records reach the group. `finish()` checks them all and returns the figures. */
-export async function startWorkload(cluster) {
+export async function startWorkload(cluster: Cluster) {
   await createTopicsAndUser(cluster);
   const addresses = cluster.ids('broker').map((id) => cluster.listener('broker', id, 'SASL_PLAINTEXT'));
   const bootstrap = addresses.join();

@@ -8,8 +8,19 @@ import { OperatedCluster } from '../health-findings/operated-cluster.ts';
 import { readProperties, reservePort, withListener } from '../properties.ts';
 import { startSlowLink } from '../slow-link.ts';
 
+export type DistantCluster = Awaited<ReturnType<typeof startDistantCluster>>;
+
+/** The result of `startLoad`. */
+export interface DistantLoad {
+  /** What has ended the load early. */
+  failure: Error | undefined;
+  /** Writes a transaction that never ends, and returns the log end offset after it in each partition. */
+  leaveTransactionOpen(): Promise<number[]>;
+  stop(): Promise<void>;
+}
+
 /** The topics of `startLoad`. The second one has transactions. */
-export const DISTANT_TOPICS = ['distant.events', 'distant.payments'];
+export const DISTANT_TOPICS = ['distant.events', 'distant.payments'] as const;
 export const DISTANT_PARTITIONS = [0, 1, 2];
 export const TRANSACTIONAL_ID = 'checkout';
 const [EVENTS, PAYMENTS] = DISTANT_TOPICS;
@@ -33,7 +44,7 @@ export async function startDistantCluster({
   const cluster = await startCluster({ controllers: 1, brokers: 2, gateways: 1, log, readyWithinMs: 180_000 });
   const operated = new OperatedCluster(cluster);
   const ids = cluster.ids('broker');
-  const links = [];
+  const links: Awaited<ReturnType<typeof startSlowLink>>[] = [];
   const stop = () => cluster.stop().finally(() => links.forEach((link) => link.close()));
   try {
     for (const id of ids) {
@@ -42,10 +53,10 @@ export async function startDistantCluster({
       links.push(link);
       const listener = { name: 'DISTANT', protocol: 'PLAINTEXT', address, advertised: link.address };
       const properties = readProperties(operated.configOf(id));
-      const defaults = { 'advertised.listeners': properties.listeners, 'listener.security.protocol.map': PROTOCOLS };
+      const defaults = { 'advertised.listeners': properties.listeners!, 'listener.security.protocol.map': PROTOCOLS };
       await operated.restart(id, withListener({ ...defaults, ...properties }, listener));
     }
-    const replicas = DISTANT_PARTITIONS.map((index) => [ids[index % ids.length]]);
+    const replicas = DISTANT_PARTITIONS.map((index) => [ids[index % ids.length]!]);
     for (const topic of DISTANT_TOPICS) await operated.createTopic(topic, replicas);
   } catch (error) {
     await stop();
@@ -54,7 +65,7 @@ export async function startDistantCluster({
   return {
     operated,
     slowBootstrap: links.map(({ address }) => address).join(),
-    directoryOf: (partition) => ids.map((id) => join(cluster.data, `broker-${id}`, partition)).find(existsSync),
+    directoryOf: (partition: string) => ids.map((id) => join(cluster.data, `broker-${id}`, partition)).find(existsSync),
     /** Kills every process. The files stay, as the reference for what a mirror must hold. */
     destroy: () => Promise.all(cluster.ready.processes.map(({ role, id }) => cluster.kill9(role, id))),
     stop,
@@ -62,17 +73,21 @@ export async function startDistantCluster({
 }
 
 /** Creates a KafkaJS producer that is idempotent, and transactional if it has an id. */
-export async function connectProducer(bootstrap: string, transactionalId) {
+export async function connectProducer(bootstrap: string, transactionalId?: string) {
   const client = new kafkajs.Kafka({ brokers: bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING });
   const options = { idempotent: true, maxInFlightRequests: 1, transactionTimeout: 600_000, retry: { retries: 8 } };
   const createPartitioner = kafkajs.Partitioners.DefaultPartitioner;
-  const producer = client.producer({ ...options, transactionalId, createPartitioner });
+  const producer = client.producer({
+    ...options,
+    ...(transactionalId !== undefined && { transactionalId }),
+    createPartitioner,
+  });
   await producer.connect();
   return producer;
 }
 
 /** The argument of KafkaJS's `send` that writes `value` to every partition of a topic. */
-export const toAllPartitions = (topic, value: string) => ({
+export const toAllPartitions = (topic: string, value: string) => ({
   topic,
   compression: kafkajs.CompressionTypes.GZIP,
   messages: DISTANT_PARTITIONS.map((partition) => ({ partition, value })),
@@ -90,22 +105,18 @@ export async function startLoad(bootstrap: string) {
   const write = async () => {
     for (let count = 0; !isStopped; count += 1) {
       const outcome = count % 3 === 2 ? 'aborted' : 'committed';
-      const transaction = await payments.transaction();
+      const transaction = await payments!.transaction();
       await transaction.send(toAllPartitions(PAYMENTS, `${outcome}-${count}`));
-      await events.send(toAllPartitions(EVENTS, `event-${count}`));
+      await events!.send(toAllPartitions(EVENTS, `event-${count}`));
       await delay(PAUSE_MS);
       await (outcome === 'aborted' ? transaction.abort() : transaction.commit());
     }
   };
-  const load = {
-    /**
-     * What has ended the load early.
-     * @type {Error | undefined}
-     */
+  const load: DistantLoad = {
     failure: undefined,
-    /** Writes a transaction that never ends, and returns the log end offset after it in each partition. */
+
     async leaveTransactionOpen() {
-      const written = await (await forgotten.transaction()).send(toAllPartitions(PAYMENTS, 'open'));
+      const written = await (await forgotten!.transaction()).send(toAllPartitions(PAYMENTS, 'open'));
       const endOf = (index: number) => Number(written.find(({ partition }) => partition === index)?.baseOffset) + 1;
       return DISTANT_PARTITIONS.map(endOf);
     },
@@ -115,6 +126,6 @@ export async function startLoad(bootstrap: string) {
       await Promise.all(producers.map((producer) => producer.disconnect()));
     },
   };
-  const writing = write().catch((error) => void (load.failure = error));
+  const writing = write().catch((error: Error) => void (load.failure = error));
   return load;
 }

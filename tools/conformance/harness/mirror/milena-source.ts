@@ -41,7 +41,7 @@ export async function startMilenaSource(target: OperatedCluster, { brokers = 1 }
     /** Creates a source topic with a replica on every broker, and waits until the link has mirrored its records. */
     async createMirroredTopic(topic: string, partitions = 1) {
       const configs = { 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '1' };
-      await source.createTopic(topic, Array(partitions).fill(cluster.ids('broker')), configs);
+      await source.createTopic(topic, Array<number[]>(partitions).fill(cluster.ids('broker')), configs);
       await source.produce(topic, MIRRORED_RECORDS);
       await untilMirrored(topic, MIRRORED_RECORDS);
     },
@@ -55,7 +55,7 @@ export async function startMilenaSource(target: OperatedCluster, { brokers = 1 }
       await source.start(2);
       await until('the unclean election', WITHIN_MS, async () => {
         const { partitions } = await source.call('TopicService/ListPartitions', { parent: `topics/${topic}` });
-        return partitions[0].leaderId === 2;
+        return partitions![0]!.leaderId === 2;
       });
       await source.start(1);
     },

@@ -1,13 +1,16 @@
 // A live migration: Java applications run on Apache Kafka while it is mirrored, and continue on Milena after a promotion.
 import { deepStrictEqual, match } from 'node:assert/strict';
 import { join } from 'node:path';
-import { batchesIn } from '../bit-rot/segment-bytes.ts';
+import { batchesIn, type StoredBatch } from '../bit-rot/segment-bytes.ts';
+import type { CliOutputs } from '../clients/cli-outputs.ts';
 import { startLineProducer } from '../clients/line-producer.ts';
+import type { Cluster } from '../cluster.ts';
 import { streamsClassPath } from '../prerequisites.ts';
 import { expect } from '../process.ts';
 import { javaSecurityFile } from '../secured/client-security.ts';
 import { sourceDirectory, untilIdentical } from './compare-replicas.ts';
 import { untilStatus, type LinkedClusters } from './linked-clusters.ts';
+import type { SourceKafka } from './source-kafka.ts';
 import { Workload, WORKLOAD_TOPICS } from './workload.ts';
 
 const CHANGELOG = 'ledger-totals-changelog';
@@ -61,15 +64,15 @@ export async function moveApplications(
 }
 
 /** Waits for a gap in the offsets, so that the mirror also fetches batches that the log cleaner has rewritten. */
-function untilCleaned(source, topic: string) {
+function untilCleaned(source: SourceKafka, topic: string) {
   const batches = async () => batchesIn(await sourceDirectory(source, topic, 0));
-  const recordCount = (all) => all.reduce((sum, { bytes }) => sum + bytes.readInt32BE(57), 0);
+  const recordCount = (all: readonly StoredBatch[]) => all.reduce((sum, { bytes }) => sum + bytes.readInt32BE(57), 0);
   const gaps = () => batches().then((all) => (all.at(-1)?.nextOffset ?? 0) - recordCount(all));
   return untilStatus(`the gaps in ${topic}`, gaps, (count) => count > 0);
 }
 
 /** A retriable error would end as a TimeoutException. */
-async function expectProducerRejected(cluster) {
+async function expectProducerRejected(cluster: Cluster) {
   const program = join(import.meta.dirname, '..', 'clients', 'LineProducer.java');
   const java = ['-Xmx128m', '-XX:TieredStopAtLevel=1', '-cp', streamsClassPath(), program, cluster.bootstrap];
   const producer = startLineProducer('Java', 'java', java);
@@ -90,8 +93,10 @@ async function compareWithSource(clusters: LinkedClusters) {
     expect(lost === 0, `${name} reports a loss: ${JSON.stringify(topics[name])}`);
   }
   await clusters.untilSynced();
-  const { partitions, groupOffsets } = JSON.parse((await clusters.mirror('verify -o json')).stdout);
+  const { partitions, groupOffsets }: CliOutputs['mirror verify'] = JSON.parse(
+    (await clusters.mirror('verify -o json')).stdout,
+  );
   const verified = partitions.reduce((sum, { equalBatchCount }) => sum + Number(equalBatchCount ?? 0), 0);
-  expect(verified > 0 && groupOffsets.groupCount === 2, `verify compared too little: ${JSON.stringify(groupOffsets)}`);
-  return `${identical} identical batches in all replicas; verify: ${verified} batches, ${groupOffsets.offsetCount} offsets`;
+  expect(verified > 0 && groupOffsets!.groupCount === 2, `verify compared too little: ${JSON.stringify(groupOffsets)}`);
+  return `${identical} identical batches in all replicas; verify: ${verified} batches, ${groupOffsets!.offsetCount} offsets`;
 }

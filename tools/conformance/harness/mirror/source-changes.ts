@@ -2,10 +2,12 @@
 import { deepStrictEqual, equal, match, rejects } from 'node:assert/strict';
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { crc32c } from '@node-rs/crc32';
-import kafkajs from 'kafkajs';
-import { batchesIn, flip } from '../bit-rot/segment-bytes.ts';
+import kafkajs, { type Admin, type PartitionMetadata } from 'kafkajs';
+import { batchesIn, flip, type StoredBatch } from '../bit-rot/segment-bytes.ts';
 import type { Note } from '../case-context.ts';
+import type { CliOutputs } from '../clients/cli-outputs.ts';
 import { produceLines } from '../clients/kcat.ts';
+import type { KmsgResult } from '../differential/kafka-protocol/kmsg-responses.ts';
 import { rawClient } from '../prerequisites.ts';
 import { expect, run } from '../process.ts';
 import { kafkajsSecurity } from '../secured/client-security.ts';
@@ -14,7 +16,7 @@ import { compareReplicas, sourceDirectory, untilIdentical } from './compare-repl
 import { untilStatus, type LinkedClusters } from './linked-clusters.ts';
 import { linkAcl } from './source-kafka.ts';
 
-export type Scenario = (clusters: LinkedClusters, topic: string) => Promise<void>;
+type Scenario = (clusters: LinkedClusters, topic: string) => Promise<void>;
 
 /** The exit code of `milena mirror verify` if it has found a difference. */
 const DIFFERS = 4;
@@ -35,45 +37,45 @@ async function mirrorTopic(clusters: LinkedClusters, topic: string, config = {})
 }
 
 /** Runs `work` while the topic is paused. */
-async function whilePaused(clusters, topic: string, work) {
+async function whilePaused(clusters: LinkedClusters, topic: string, work: () => Promise<void>) {
   await clusters.mirror(`pause --topic ${topic}`);
   await clusters.untilSynced();
   await work();
   await clusters.mirror(`resume --topic ${topic}`);
 }
 
-async function deleteRecords({ source }, topic: string, offset: number) {
+async function deleteRecords({ source }: LinkedClusters, topic: string, offset: number) {
   await source.admin.fetchTopicOffsets(topic); // KafkaJS needs the topic in its metadata cache
   await source.admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: `${offset}` }] });
 }
 
 /** Changes the `consumer_byte_rate` of the link's user. KafkaJS has no such request. */
-async function alterQuota({ source }, operation) {
+async function alterQuota({ source }: LinkedClusters, operation: { Value: number } | { Remove: true }) {
   const entry = { Entity: [{ Type: 'user', Name: 'mirror' }], Ops: [{ Key: 'consumer_byte_rate', ...operation }] };
   const input = `${JSON.stringify({ api: 'AlterClientQuotas', version: 1, body: { Entries: [entry] }, timeoutMs: 30_000 })}\n`;
-  const { stdout } = await run(rawClient(), [source.nodes[0].address], {
+  const { stdout } = await run(rawClient(), [source.nodes[0]!.address], {
     input,
     env: { CONFORMANCE_CLIENT_SECURITY: undefined },
   });
-  equal(JSON.parse(stdout).Entries[0].ErrorCode, 0);
+  const { Entries }: { Entries: KmsgResult[] } = JSON.parse(stdout);
+  equal(Entries[0]!.ErrorCode, 0);
 }
 
 /** Calls the Milena cluster with a KafkaJS admin client. */
-async function withAdmin({ cluster }, use) {
+async function withAdmin<Result>({ cluster }: LinkedClusters, use: (admin: Admin) => Promise<Result>) {
   const options = { brokers: cluster.bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING, ...kafkajsSecurity() };
   const admin = new kafkajs.Kafka(options).admin();
   await admin.connect();
   return use(admin).finally(() => admin.disconnect());
 }
 
-function committedOffset(clusters, groupId: string, topic: string) {
+function committedOffset(clusters: LinkedClusters, groupId: string, topic: string) {
   return withAdmin(
     clusters,
-    async (admin) => (await admin.fetchOffsets({ groupId, topics: [topic] }))[0].partitions[0].offset,
+    async (admin) => (await admin.fetchOffsets({ groupId, topics: [topic] }))[0]!.partitions[0]!.offset,
   );
 }
 
-/** @type {Scenario} */
 async function partitionsAndConfigs(clusters: LinkedClusters, topic: string) {
   const { admin } = clusters.source;
   await mirrorTopic(clusters, topic, { 'retention.ms': '-1' });
@@ -83,7 +85,7 @@ async function partitionsAndConfigs(clusters: LinkedClusters, topic: string) {
   const configs = async () => {
     const resources = [{ ...resource, configNames: ['max.message.bytes', 'retention.ms'] }];
     const response = await withAdmin(clusters, (local) => local.describeConfigs({ resources, includeSynonyms: false }));
-    return Object.fromEntries(response.resources[0].configEntries.map((each) => [each.configName, each.configValue]));
+    return Object.fromEntries(response.resources[0]!.configEntries.map((each) => [each.configName, each.configValue]));
   };
   equal((await configs())['retention.ms'], '-1');
   // AlterConfigs also resets retention.ms to the source's default.
@@ -105,8 +107,7 @@ async function partitionsAndConfigs(clusters: LinkedClusters, topic: string) {
   );
 }
 
-/** @type {Scenario} */
-async function localTopicWithTheSameName(clusters, topic: string) {
+async function localTopicWithTheSameName(clusters: LinkedClusters, topic: string) {
   await administer(clusters.cluster, ['topic', 'create', topic]);
   await produceLines(clusters.cluster.bootstrap, topic, 'local\n');
   await clusters.createSourceTopics({ [topic]: {} });
@@ -118,8 +119,7 @@ async function localTopicWithTheSameName(clusters, topic: string) {
   deepStrictEqual(await clusters.read(topic), ORIGINAL);
 }
 
-/** @type {Scenario} */
-async function logStartInsideABatch(clusters, topic: string) {
+async function logStartInsideABatch(clusters: LinkedClusters, topic: string) {
   await mirrorTopic(clusters, topic);
   await deleteRecords(clusters, topic, 1);
   const { missedOffsetCount } = await clusters.untilPartition(topic, ({ startOffset }) => startOffset === '1');
@@ -130,12 +130,11 @@ async function logStartInsideABatch(clusters, topic: string) {
   await clusters.produce(topic, 'd');
   await clusters.untilMirrored(topic);
   deepStrictEqual(await clusters.read(topic), ['1 b', '2 c', '3 d']);
-  equal(Number((await clusters.topics())[topic].missedOffsetCount ?? 0), 0);
+  equal(Number((await clusters.topics())[topic]!.missedOffsetCount ?? 0), 0);
   await clusters.mirror(`verify --topic ${topic}`);
 }
 
-/** @type {Scenario} */
-async function behindRetention(clusters, topic: string) {
+async function behindRetention(clusters: LinkedClusters, topic: string) {
   await mirrorTopic(clusters, topic);
   await whilePaused(clusters, topic, async () => {
     await clusters.produce(topic, 'd', 'e');
@@ -148,15 +147,14 @@ async function behindRetention(clusters, topic: string) {
   await untilIdentical(clusters, topic);
 }
 
-/** @type {Scenario} */
-async function missingPermission(clusters, topic: string) {
+async function missingPermission(clusters: LinkedClusters, topic: string) {
   await mirrorTopic(clusters, topic);
   const acl = linkAcl(`DENY ALL TOPIC ${topic}`);
   await clusters.source.admin.createAcls({ acl: [acl] });
-  await clusters.untilTopic(topic, ({ errorMessage }) => /authoriz/i.test(errorMessage));
+  await clusters.untilTopic(topic, ({ errorMessage = '' }) => /authoriz/i.test(errorMessage));
   await clusters.produce(topic, 'd');
   await clusters.untilSynced();
-  equal((await clusters.topics())[topic].state, 'STATE_MIRRORING');
+  equal((await clusters.topics())[topic]!.state, 'STATE_MIRRORING');
   await clusters.source.admin.deleteAcls({ filters: [acl] });
   await clusters.untilMirrored(topic);
   await clusters.untilTopic(topic, ({ errorMessage }) => !errorMessage);
@@ -164,9 +162,8 @@ async function missingPermission(clusters, topic: string) {
 
 /**
  * Kafka responds to a fetch that exceeds a quota without any partition, and then mutes the connection.
- * @type {Scenario}
  */
-async function consumerQuota(clusters, topic: string) {
+async function consumerQuota(clusters: LinkedClusters, topic: string) {
   await mirrorTopic(clusters, topic);
   await alterQuota(clusters, { Value: 100_000 });
   for (let batch = 0; batch < 3; batch += 1) await clusters.produce(topic, 'x'.repeat(400_000));
@@ -175,11 +172,10 @@ async function consumerQuota(clusters, topic: string) {
   await alterQuota(clusters, { Remove: true });
 }
 
-/** @type {Scenario} */
-async function deletedTopic(clusters, topic: string) {
+async function deletedTopic(clusters: LinkedClusters, topic: string) {
   await mirrorTopic(clusters, topic);
   await clusters.source.admin.deleteTopics({ topics: [topic] });
-  match((await clusters.untilTopic(topic, ({ state }) => state === 'STATE_FAILED')).errorMessage, /deleted/);
+  match((await clusters.untilTopic(topic, ({ state }) => state === 'STATE_FAILED')).errorMessage!, /deleted/);
   deepStrictEqual(await clusters.read(topic), ORIGINAL);
   await clusters.mirror(`failover --topic ${topic}`);
   await produceLines(clusters.cluster.bootstrap, topic, 'local\n');
@@ -188,9 +184,8 @@ async function deletedTopic(clusters, topic: string) {
 
 /**
  * The new topic has the same leader epoch, and a batch at the mirror's end offset: only its id tells it apart.
- * @type {Scenario}
  */
-async function recreatedTopic(clusters, topic: string) {
+async function recreatedTopic(clusters: LinkedClusters, topic: string) {
   const { admin } = clusters.source;
   await mirrorTopic(clusters, topic);
   await clusters.mirror('pause');
@@ -200,7 +195,7 @@ async function recreatedTopic(clusters, topic: string) {
   await untilStatus(
     topic,
     () => admin.fetchTopicOffsets(topic),
-    ([{ high }]) => high === '0',
+    ([first]) => first!.high === '0',
   );
   await clusters.produce(topic, 'x', 'y', 'z');
   await clusters.produce(topic, 'foreign');
@@ -209,31 +204,29 @@ async function recreatedTopic(clusters, topic: string) {
   deepStrictEqual(await clusters.read(topic), ORIGINAL);
 }
 
-/** @type {Scenario} */
-async function corruptBatch(clusters, topic: string) {
+async function corruptBatch(clusters: LinkedClusters, topic: string) {
   await mirrorTopic(clusters, topic);
-  let batch: any;
+  let batch: StoredBatch | undefined;
   await whilePaused(clusters, topic, async () => {
     await clusters.produce(topic, 'd');
-    batch = batchesIn(await sourceDirectory(clusters.source, topic, 0))[1];
+    batch = batchesIn(await sourceDirectory(clusters.source, topic, 0))[1]!;
     flip(batch, batch.bytes.length - 2, 1);
   });
-  await clusters.untilPartition(topic, ({ errorMessage }) => /corrupt|CRC/i.test(errorMessage));
+  await clusters.untilPartition(topic, ({ errorMessage = '' }) => /corrupt|CRC/i.test(errorMessage));
   deepStrictEqual(await clusters.read(topic), ORIGINAL);
-  flip(batch, batch.bytes.length - 2, 1);
+  flip(batch!, batch!.bytes.length - 2, 1);
   await untilIdentical(clusters, topic);
 }
 
 /**
  * A record that differs under a valid CRC, with the same offset and leader epoch: both comparisons must fail.
- * @type {Scenario}
  */
-async function alteredBatch(clusters, topic: string) {
+async function alteredBatch(clusters: LinkedClusters, topic: string) {
   await mirrorTopic(clusters, topic);
   for (const value of ['d', 'e']) await clusters.produce(topic, value);
   await untilIdentical(clusters, topic);
   await clusters.mirror(`verify --topic ${topic}`);
-  const { path, position, bytes } = batchesIn(await sourceDirectory(clusters.source, topic, 0))[1];
+  const { path, position, bytes } = batchesIn(await sourceDirectory(clusters.source, topic, 0))[1]!;
   bytes.write('X', bytes.length - 2);
   bytes.writeUInt32BE(crc32c(bytes.subarray(21)), 17);
   const file = openSync(path, 'r+');
@@ -241,22 +234,23 @@ async function alteredBatch(clusters, topic: string) {
   closeSync(file);
   await rejects(compareReplicas(clusters, topic), /differs at offset 3$/);
   await rejects(compareReplicas(clusters, topic, { isCompacted: true }), /differs at offset 3$/);
-  const { partitions } = JSON.parse((await clusters.mirror(`verify --topic ${topic} -o json`, DIFFERS)).stdout);
+  const { partitions }: CliOutputs['mirror verify'] = JSON.parse(
+    (await clusters.mirror(`verify --topic ${topic} -o json`, DIFFERS)).stdout,
+  );
   deepStrictEqual(
-    partitions[0].differences.map(({ startOffset, endOffset }) => [startOffset, endOffset]),
+    partitions[0]!.differences.map(({ startOffset, endOffset }) => [startOffset, endOffset]),
     [['3', '4']],
   );
 }
 
-/** @type {Scenario} */
-async function offsetBeyondTheMirror(clusters, topic: string) {
+async function offsetBeyondTheMirror(clusters: LinkedClusters, topic: string) {
   const groupId = 'ahead';
   const committed = () => committedOffset(clusters, groupId, topic);
   await mirrorTopic(clusters, topic);
   // Without READ the link still sees the topic and the group's offset, but cannot fetch.
   const acl = linkAcl(`DENY READ TOPIC ${topic}`);
   await clusters.source.admin.createAcls({ acl: [acl] });
-  await clusters.untilTopic(topic, ({ errorMessage }) => /authoriz/i.test(errorMessage));
+  await clusters.untilTopic(topic, ({ errorMessage = '' }) => /authoriz/i.test(errorMessage));
   await clusters.produce(topic, 'd', 'e');
   await clusters.source.cli(['group', 'reset-offsets', groupId, topic, '--to', 'end']);
   equal(await untilStatus(groupId, committed, (offset) => offset !== '-1'), '3');
@@ -265,7 +259,7 @@ async function offsetBeyondTheMirror(clusters, topic: string) {
 }
 
 /** Opens a transaction at the source, with one record or else an offset of `groupId`. `end` commits it. */
-async function openTransaction({ source }, topic: string, groupId = '') {
+async function openTransaction({ source }: LinkedClusters, topic: string, groupId = '') {
   const producer = source.client.producer({
     transactionalId: topic,
     transactionTimeout: 600_000,
@@ -279,12 +273,11 @@ async function openTransaction({ source }, topic: string, groupId = '') {
   return { end: () => transaction.commit().finally(() => producer.disconnect()) };
 }
 
-/** @type {Scenario} */
-async function promotionWithOpenTransaction(clusters, topic: string) {
+async function promotionWithOpenTransaction(clusters: LinkedClusters, topic: string) {
   await mirrorTopic(clusters, topic);
   const transaction = await openTransaction(clusters, topic);
   await clusters.mirror(`promote --topic ${topic} --idle 1s --no-wait`);
-  await clusters.untilTopic(topic, ({ waitingFor }) => /transaction/.test(waitingFor));
+  await clusters.untilTopic(topic, ({ waitingFor = '' }) => /transaction/.test(waitingFor));
   deepStrictEqual(await clusters.read(topic), ORIGINAL);
   await transaction.end();
   await clusters.untilTopic(topic, ({ state }) => state === 'STATE_PROMOTED');
@@ -296,27 +289,25 @@ async function promotionWithOpenTransaction(clusters, topic: string) {
 
 /**
  * Kafka reports the pending offset of a partition without a committed one only if the request names the partition.
- * @type {Scenario}
  */
-async function promotionWithPendingFirstOffset(clusters, topic: string) {
+async function promotionWithPendingFirstOffset(clusters: LinkedClusters, topic: string) {
   await mirrorTopic(clusters, topic);
   const transaction = await openTransaction(clusters, topic, 'pending');
   await clusters.mirror(`promote --topic ${topic} --idle 1s --no-wait`);
-  await clusters.untilTopic(topic, ({ waitingFor }) => /group 'pending'.*unstable/i.test(waitingFor));
+  await clusters.untilTopic(topic, ({ waitingFor = '' }) => /group 'pending'.*unstable/i.test(waitingFor));
   await transaction.end();
   await clusters.untilTopic(topic, ({ state }) => state === 'STATE_PROMOTED');
   equal(await committedOffset(clusters, 'pending', topic), '2');
 }
 
-/** @type {Scenario} */
-async function expiredTombstone(clusters, topic: string) {
+async function expiredTombstone(clusters: LinkedClusters, topic: string) {
   const { source } = clusters;
   const config = { 'delete.retention.ms': '100', 'segment.ms': '100', 'min.cleanable.dirty.ratio': '0' };
   await clusters.createSourceTopics({
     [topic]: { 'cleanup.policy': 'compact', 'segment.bytes': '1048576', ...config },
   });
   const kcat = (args: string[], input?: string) =>
-    run('kcat', ['-b', source.nodes[0].address, '-t', topic, ...args], { input, env: { KCAT_CONFIG: undefined } });
+    run('kcat', ['-b', source.nodes[0]!.address, '-t', topic, ...args], { input, env: { KCAT_CONFIG: undefined } });
   const write = (line: string) => kcat(['-P', '-K:', '-Z'], line);
   const sourceKeys = async () => (await kcat(['-C', '-e', '-q', '-f', '%k '])).stdout;
   await write('deleted:a\n');
@@ -342,8 +333,7 @@ async function expiredTombstone(clusters, topic: string) {
   await clusters.untilMirrored(topic);
 }
 
-/** @type {Scenario} */
-async function failoverWithOpenTransaction(clusters, topic: string) {
+async function failoverWithOpenTransaction(clusters: LinkedClusters, topic: string) {
   await mirrorTopic(clusters, topic);
   const transaction = await openTransaction(clusters, topic);
   await clusters.untilPartition(topic, ({ endOffset }) => endOffset === '4');
@@ -353,12 +343,12 @@ async function failoverWithOpenTransaction(clusters, topic: string) {
   deepStrictEqual(await clusters.read(topic), [...ORIGINAL, '5 local']);
 }
 
-/** @type {Scenario} */
-async function uncleanElection(clusters, topic: string) {
-  const [leader, follower] = clusters.source.nodes;
-  const untilSource = (condition) => {
+async function uncleanElection(clusters: LinkedClusters, topic: string) {
+  const leader = clusters.source.nodes[0]!;
+  const follower = clusters.source.nodes[1]!;
+  const untilSource = (condition: (partition: PartitionMetadata) => boolean) => {
     const read = async () =>
-      (await clusters.source.admin.fetchTopicMetadata({ topics: [topic] })).topics[0].partitions[0];
+      (await clusters.source.admin.fetchTopicMetadata({ topics: [topic] })).topics[0]!.partitions[0]!;
     return untilStatus(`${topic} at the source`, read, condition);
   };
   await mirrorTopic(clusters, topic, { 'unclean.leader.election.enable': 'true' });
@@ -382,20 +372,19 @@ async function uncleanElection(clusters, topic: string) {
   await untilIdentical(clusters, topic);
   await clusters.untilMirrored(topic);
   deepStrictEqual(await clusters.read(topic), [...ORIGINAL, '3 d', '4 e', '5 f']);
-  equal((await clusters.topics())[topic].truncatedOffsetCount, '2');
+  equal((await clusters.topics())[topic]!.truncatedOffsetCount, '2');
 }
 
-/** @type {Scenario} */
-async function oldMessageFormat(clusters, topic: string) {
+async function oldMessageFormat(clusters: LinkedClusters, topic: string) {
   await clusters.createSourceTopics({ [topic]: { 'message.format.version': '0.10.2' } });
   await clusters.produce(topic, 'a');
   const { stop, errorMessage } = await clusters.untilPartition(topic, (partition) => partition.stop !== undefined);
-  equal(stop.reason, 'REASON_INVALID_BATCH');
-  match(errorMessage, /format|magic/);
+  equal(stop!.reason, 'REASON_INVALID_BATCH');
+  match(errorMessage!, /format|magic/);
 }
 
 /** The unclean election is last, because it moves the leaders of the other topics, whose files the scenarios change. */
-const SCENARIOS = [
+const SCENARIOS: Scenario[] = [
   partitionsAndConfigs,
   localTopicWithTheSameName,
   logStartInsideABatch,
@@ -417,11 +406,11 @@ const SCENARIOS = [
 /** Runs every scenario, also after one has failed. The source needs two brokers, and a quorum without one of them. */
 export async function checkSourceChanges(clusters: LinkedClusters, note: Note) {
   await clusters.createLink();
-  const failures = [];
+  const failures: string[] = [];
   for (const scenario of clusters.source.version === '2.8' ? [oldMessageFormat, ...SCENARIOS] : SCENARIOS) {
     await scenario(clusters, scenario.name).then(
       () => note(`${scenario.name}: as expected`),
-      (error) => failures.push(`${scenario.name}: ${error.stack}`),
+      (error: Error) => failures.push(`${scenario.name}: ${error.stack}`),
     );
   }
   expect(failures.length === 0, failures.join('\n\n'));

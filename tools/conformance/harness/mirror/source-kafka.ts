@@ -1,7 +1,7 @@
 // Apache Kafka as the source of a mirror link. Its plaintext listener admits every request, for the case's own clients.
 // Its SASL_SSL listener is for the link, whose user has only the permissions that the manual lists.
 import { randomUUID } from 'node:crypto';
-import kafkajs from 'kafkajs';
+import kafkajs, { type AclEntry } from 'kafkajs';
 import { startApacheKafka } from '../apache-kafka.ts';
 import { startApacheZookeeper } from '../apache-zookeeper.ts';
 import { milena } from '../cluster.ts';
@@ -27,20 +27,26 @@ const ACCESS = {
   'no authorizer': { 'authorizer.class.name': '' },
 };
 
+/** What a user without ACLs may do at a source. */
+export type SourceAccess = keyof typeof ACCESS;
+export type SourceKafka = Awaited<ReturnType<typeof startSourceKafka>>;
+
+/** The number of a member of one of KafkaJS's enums. */
+const valueOf = (members: Readonly<Record<string, string | number>>, name: string | undefined) =>
+  Number(members[name!]);
+
 /** An ACL of the link's user as KafkaJS takes it, from words such as `ALLOW READ TOPIC *`. */
-export function linkAcl(words: string) {
+export function linkAcl(words: string): AclEntry {
   const [permission, operation, resourceType, resourceName] = words.split(' ');
-  const acl = {
+  return {
     principal: `User:${LINK_USER}`,
     host: '*',
-    permissionType: kafkajs.AclPermissionTypes[permission],
-    operation: kafkajs.AclOperationTypes[operation],
-    resourceType: kafkajs.AclResourceTypes[resourceType],
-    resourceName,
+    permissionType: valueOf(kafkajs.AclPermissionTypes, permission),
+    operation: valueOf(kafkajs.AclOperationTypes, operation),
+    resourceType: valueOf(kafkajs.AclResourceTypes, resourceType),
+    resourceName: resourceName!,
     resourcePatternType: kafkajs.ResourcePatternTypes.LITERAL,
   };
-  // KafkaJS declares numeric enums, whose index by a string has the type of a reverse lookup.
-  return acl as any;
 }
 
 const LINK_ACLS = ['ALLOW READ TOPIC *', 'ALLOW DESCRIBE_CONFIGS TOPIC *', 'ALLOW DESCRIBE GROUP *'].map(linkAcl);
@@ -58,7 +64,7 @@ export async function startSourceKafka({
 }: {
   version?: '2.8' | '3.9' | '4.4';
   brokers?: number;
-  access?: keyof typeof ACCESS;
+  access?: SourceAccess;
   set?: Record<string, string>;
 } = {}) {
   const { classPath, hasZookeeper, authorizer } = VERSIONS[version];
@@ -70,7 +76,7 @@ export async function startSourceKafka({
   try {
     const zookeeper = hasZookeeper ? await startApacheZookeeper() : undefined;
     cleanUps.push(() => zookeeper?.stop());
-    const secureAddresses = [];
+    const secureAddresses: string[] = [];
     while (secureAddresses.length < brokers) secureAddresses.push(`127.0.0.1:${await reservePort()}`);
     const keystore = await issueKeystore(security);
     const kafka = await startApacheKafka({
@@ -79,7 +85,7 @@ export async function startSourceKafka({
       zookeeper: zookeeper?.address,
       javaOptions: ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'],
       set(properties) {
-        const address = secureAddresses[Number(properties['node.id'] ?? properties['broker.id']) - 1];
+        const address = secureAddresses[Number(properties['node.id'] ?? properties['broker.id']) - 1]!;
         const listener = withListener(properties, { name: 'SECURE', protocol: 'SASL_SSL', address });
         return { ...listener, ...keystore, ...brokerProperties(brokers, authorizer), ...ACCESS[access], ...set };
       },
@@ -96,7 +102,7 @@ export async function startSourceKafka({
 }
 
 /** A PKCS#12 keystore, which every version reads. */
-async function issueKeystore(security) {
+async function issueKeystore(security: Awaited<ReturnType<typeof makeSecurityDirectory>>) {
   const keystore = security.file('source.p12');
   await run('openssl', [
     'pkcs12',
@@ -131,7 +137,17 @@ const brokerProperties = (brokers: number, authorizer: string) => ({
   'log.index.size.max.bytes': '65536',
 });
 
-function describeSource({ kafka, security, secureAddresses, access }) {
+function describeSource({
+  kafka,
+  security,
+  secureAddresses,
+  access,
+}: {
+  kafka: Awaited<ReturnType<typeof startApacheKafka>>;
+  security: Awaited<ReturnType<typeof makeSecurityDirectory>>;
+  secureAddresses: readonly string[];
+  access: SourceAccess;
+}) {
   const password = randomUUID();
   const configFile = security.file('source.properties');
   writeProperties(configFile, {
@@ -188,7 +204,7 @@ function describeSource({ kafka, security, secureAddresses, access }) {
   };
 }
 
-async function authenticates(login) {
+async function authenticates(login: Parameters<typeof kafkajsClient>[0]) {
   const admin = kafkajsClient(login).admin();
   const isConnected = await admin.connect().then(
     () => true,

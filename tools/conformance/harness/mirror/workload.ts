@@ -1,13 +1,13 @@
 // Runs MirrorWorkload.java, and checks that its applications have lost and repeated nothing.
 import { deepStrictEqual } from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { readAll, readTable } from '../clients/kcat.ts';
 import { streamsClassPath } from '../prerequisites.ts';
 import { expect, until } from '../process.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 
 const WITHIN_MS = 240_000;
 const COMPACTION = { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0.01' };
@@ -28,8 +28,8 @@ export class Workload {
     mirrored: [],
     stopped: [],
   };
-  #stateDirectory = mkdtempSync(join(tmpdir(), 'milena-streams-'));
-  #processes = [];
+  #stateDirectory = temporaryDirectory('milena-streams');
+  #processes: ChildProcessWithoutNullStreams[] = [];
   #errors = '';
 
   /** Starts the applications. Only `bootstrap` and the optional `securityFile` differ between runs. */
@@ -40,30 +40,30 @@ export class Workload {
     const child = spawn('java', [...java, ...program, this.#stateDirectory], { env });
     this.#processes.push(child);
     child.stdin.on('error', () => {}); // the process exited; its stderr has the reason
-    child.stderr.on('data', (chunk) => (this.#errors = `${this.#errors}${chunk}`.slice(-6_000)));
+    child.stderr.on('data', (chunk: Buffer) => (this.#errors = `${this.#errors}${chunk}`.slice(-6_000)));
     createInterface({ input: child.stdout }).on('line', (line) => {
       const [event, topic, key, value] = line.split(' ');
-      this.#reports[event].push({ topic, key, value });
+      this.#reports[event!]!.push({ topic: topic!, key: key!, value: value! });
     });
   }
 
   /** Starts a consumer of the mirror, which runs until `kill`. */
   readMirror(bootstrap: string, securityFile = '') {
-    this.#processes.at(-1).stdin.write(`read ${bootstrap} ${securityFile}\n`);
+    this.#processes.at(-1)!.stdin.write(`read ${bootstrap} ${securityFile}\n`);
   }
 
   /** Waits until the producers (`acked`) or the group (`consumed`) have handled more records of each of `topics`. */
   async advances(event: string, topics = ['events', 'payments']) {
-    const start = this.#reports[event].length;
+    const start = this.#reports[event]!.length;
     const hasAdvanced = (topic: string) => this.#of(event, topic, start).length >= 100;
     await this.#until(`more ${event} records`, () => topics.every(hasAdvanced));
   }
 
   /** Stops the `producers` or the `consumers` cleanly. */
   async stop(applications: string) {
-    const before = this.#reports.stopped.length;
-    this.#processes.at(-1).stdin.write(`${applications}\n`);
-    await this.#until(`the ${applications} to stop`, () => this.#reports.stopped.length > before);
+    const before = this.#reports.stopped!.length;
+    this.#processes.at(-1)!.stdin.write(`${applications}\n`);
+    await this.#until(`the ${applications} to stop`, () => this.#reports.stopped!.length > before);
   }
 
   /** Deletes the store of one Streams task, which must then restore it. The others continue from their checkpoints. */
@@ -95,14 +95,13 @@ export class Workload {
 
   kill() {
     for (const child of this.#processes) child.kill('SIGKILL');
-    rmSync(this.#stateDirectory, { recursive: true, force: true, maxRetries: 3 });
   }
 
   #of(event: string, topic: string, start = 0) {
-    return this.#reports[event].slice(start).filter((each) => each.topic === topic);
+    return this.#reports[event]!.slice(start).filter((each) => each.topic === topic);
   }
 
-  #until(what: string, condition) {
+  #until(what: string, condition: () => boolean | Promise<boolean>) {
     return until(what, WITHIN_MS, () => {
       const areRunning = this.#processes.every(({ exitCode }) => exitCode === null);
       expect(areRunning, `the Java applications have failed:\n${this.#errors}`);
@@ -112,7 +111,7 @@ export class Workload {
 }
 
 /** `expected` has no duplicates. */
-function expectSameValues(application: string, actual, expected: string[]) {
+function expectSameValues(application: string, actual: readonly string[], expected: string[]) {
   const missing = new Set(expected);
   const extra = actual.filter((value) => !missing.delete(value));
   const some = (values: string[]) => `${values.length} (${values.slice(0, 5).join(', ')})`;

@@ -21,10 +21,9 @@ function recentLogs(state: string) {
  * Starts `script` with the directories `path` in front of its PATH, waits until it has created the file `started` in
  * its state directory, and returns the result of `connect`. All its processes end and its files are removed on
  * `stop()`, when this process ends, or after `lifetimeMs`.
- * @template {Record<string, unknown>} Clients
  * @param connect `pid` is a target for nsenter.
  */
-export async function startInNamespaces(
+export async function startInNamespaces<Clients extends object>(
   { name, script, path, lifetimeMs }: { name: string; script: string; path: string[]; lifetimeMs: number },
   connect: (started: { state: string; pid: string }) => Promise<Clients>,
 ): Promise<Clients & { stop: () => Promise<void> }> {
@@ -36,8 +35,8 @@ export async function startInNamespaces(
   const exited = once(supervisor, 'exit');
   async function stop() {
     supervisor.stdin.destroy();
-    const [code] = await exited;
-    expect(code === 0, `failed to clean up after ${name}`);
+    await exited;
+    expect(supervisor.exitCode === 0, `failed to clean up after ${name}`);
   }
   try {
     await until(`${name} to start`, 180_000, () => {

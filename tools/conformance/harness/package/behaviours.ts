@@ -1,16 +1,32 @@
 // The behaviours that every client is tested for with milena-kafka (../client-matrix/README.md). Each has a topic with
 // one partition and three replicas, and a group of the same name.
 import assert from 'node:assert/strict';
+import type { Kafka, NewMessage, RequestFault } from '../../../../apps/milena-kafka/src/index.ts';
+import type { Action, ActionOptions, ActionResult, GroupProtocol } from '../client-matrix/actions.ts';
 import { until } from '../process.ts';
 
-const patiently = { timeout: '60s' };
+type Fixture = ReturnType<typeof fixtureOf>;
+
+/** Rejects if the client does not behave as it should. */
+export type Behaviour = (fixture: Fixture) => Promise<unknown>;
+
+/** Injects a fault. Some resolve to a handle of it, and others to a number or to nothing. */
+type InjectFault = (fixture: Fixture) => Promise<Partial<RequestFault> | number | void>;
+
+/** A client to which the fixture passes options that it has completed from `named`. */
+interface Client {
+  call<Name extends Action>(action: Name, options: object): Promise<ActionResult<Name>>;
+}
+
+const patiently = { timeout: '60s' } as const;
 const numbered = (count: number) => Array.from({ length: count }, (_, index) => `${index}`);
-const same = (found, wanted) =>
+const same = (found: unknown, wanted: unknown) =>
   assert.ok(JSON.stringify(found) === JSON.stringify(wanted), `found ${JSON.stringify(found).slice(0, 200)}`);
-const each = (table, make) => Object.fromEntries(Object.entries(table).map(([name, value]) => [name, make(value)]));
+const each = <Value>(table: Record<string, Value>, make: (value: Value) => Behaviour) =>
+  Object.fromEntries(Object.entries(table).map(([name, value]) => [name, make(value)]));
 
 /** The options of an action that default to the topic name, for actions where that is not just `topic`. */
-const named = {
+const named: Partial<Record<Action, string[]>> = {
   topics: [],
   groups: [],
   member: ['member'],
@@ -21,8 +37,8 @@ const named = {
 };
 
 /** The fixture of a behaviour. */
-export function fixtureOf(kafka, client, topic: string) {
-  const call = (action: string, options) =>
+export function fixtureOf(kafka: Kafka, client: Client, topic: string) {
+  const call = <Name extends Action>(action: Name, options?: Partial<ActionOptions<Name>>) =>
     client.call(action, {
       ...Object.fromEntries((named[action] ?? ['topic']).map((name) => [name, topic])),
       ...options,
@@ -34,30 +50,31 @@ export function fixtureOf(kafka, client, topic: string) {
     topic,
     call,
     caughtUp,
-    write: (values, options) => call('write', { values, ...options }),
-    seed: (values, more) =>
+    write: (values: string[], options?: Partial<ActionOptions<'write'>>) => call('write', { values, ...options }),
+    seed: (values: string[], more?: Pick<NewMessage, 'timestamp'>) =>
       kafka.produce(
         topic,
         values.map((value) => ({ value, ...more })),
       ),
-    has: async (values) =>
+    has: async (values: string[]) =>
       same(
         (await kafka.messages(topic, { until: values.length, ...patiently })).map(({ value }) => value),
         values,
       ),
-    reads: async (values, options) => same(await call('read', options), values),
-    transact: (values, commit, offset = 1) => call('transact', { values, commit, offset }),
-    leader: async () => (await kafka.offsets(topic))[0].leader,
+    reads: async (values: string[], options?: Partial<ActionOptions<'read'>>) =>
+      same(await call('read', options), values),
+    transact: (values: string[], commit: boolean, offset = 1) => call('transact', { values, commit, offset }),
+    leader: async () => (await kafka.offsets(topic))[0]!.leader,
     /**
      * Joins the group, runs `meanwhile`, and leaves after consuming and committing everything. Returns the distinct
      * values.
      */
-    async asMember(meanwhile = () => undefined, protocol = 'classic') {
+    async asMember(meanwhile: () => unknown = () => undefined, protocol: GroupProtocol = 'classic') {
       await call('join', { protocol });
       await caughtUp();
       await meanwhile();
       await caughtUp();
-      const last = (await kafka.messages(topic)).at(-1).value;
+      const last = (await kafka.messages(topic)).at(-1)!.value!;
       await until('the last value', 60_000, async () => (await call('member')).values.includes(last));
       const { values } = await call('member');
       await call('leave');
@@ -73,9 +90,9 @@ const contents = {
   '450 KB in one': ['x'.repeat(450_000)],
   '2,000 in order': numbered(2_000),
 };
-const codecs = { gzip: 'gzip', snappy: 'snappy', lz4: 'lz4', zstd: 'zstd' };
+const codecs = { gzip: 'gzip', snappy: 'snappy', lz4: 'lz4', zstd: 'zstd' } as const;
 
-export const behaviours = {
+export const behaviours: Record<string, Record<string, Behaviour>> = {
   writes: each(contents, (values) => (the) => the.write(values).then(() => the.has(values))),
   reads: each(contents, (values) => (the) => the.seed(values).then(() => the.reads(values))),
   compresses: each(codecs, (codec) => (the) => the.write(numbered(500), { codec }).then(() => the.has(numbered(500)))),
@@ -85,7 +102,7 @@ export const behaviours = {
     await the.seed(numbered(500));
     await the.reads(['a', ...numbered(500)]);
   }),
-  'writes once, though': each(
+  'writes once, though': each<InjectFault>(
     {
       'the leader says it is none': ({ faults, topic }) =>
         faults.error('Produce', 'NOT_LEADER_OR_FOLLOWER', { topic, times: 1 }),
@@ -102,8 +119,10 @@ export const behaviours = {
       await the.write(['a'], { idempotent: true });
       const fault = await befall(the);
       await the.write(['b'], { idempotent: true });
-      await fault?.hit?.();
-      await fault?.undo?.();
+      if (typeof fault === 'object') {
+        await fault.hit?.();
+        await fault.undo?.();
+      }
       await the.has(['a', 'b']);
     },
   ),
@@ -125,7 +144,7 @@ export const behaviours = {
       assert.rejects(call('setConfig', { key: 'retention.ms', value: 'long' })),
   },
   'in a group': {
-    ...each(
+    ...each<GroupProtocol>(
       { 'reads what comes': 'classic', 'reads what comes, by KIP-848': 'consumer' },
       (protocol) => async (the) => {
         same(await the.asMember(() => the.seed(['a', 'b']), protocol), ['a', 'b']);
@@ -134,7 +153,7 @@ export const behaviours = {
     'commits, and goes on from there': async (the) => {
       await the.asMember(() => the.seed(['a']));
       same(
-        [await the.call('committed'), (await the.kafka.offsets(the.topic, { group: the.topic }))[0].committed],
+        [await the.call('committed'), (await the.kafka.offsets(the.topic, { group: the.topic }))[0]!.committed],
         [1, 1],
       );
       same(await the.asMember(() => the.seed(['b'])), ['b']);
@@ -148,7 +167,7 @@ export const behaviours = {
       await kafka.createTopics({ [`${topic}.four`]: { partitions: 4 } });
       for (const member of 'ab') await call('join', { member, topic: `${topic}.four`, protocol: 'classic' });
       same(
-        (await caughtUp(2)).members.map(({ partitions }) => partitions[`${topic}.four`].length),
+        (await caughtUp(2)).members.map(({ partitions }) => partitions[`${topic}.four`]!.length),
         [2, 2],
       );
       for (const member of 'ab') await call('leave', { member });

@@ -2,7 +2,7 @@
  * APIs that exceed 100 ms or come too close to it for a reliable test, with their own bound: about twice the measured
  * time. docs/reference/request-costs.md gives the reason for each.
  */
-export const ACCEPTED_STALLS_MS = {
+export const ACCEPTED_STALLS_MS: Record<string, number> = {
   Produce: 250,
   Fetch: 250,
   OffsetCommit: 200,

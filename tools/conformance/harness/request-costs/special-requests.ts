@@ -1,6 +1,7 @@
 // Expensive requests that a schema does not reveal: the cost is in one number, one pattern or opaque bytes.
 import { gzipSync } from 'node:zlib';
 import { recordBatch } from '../differential/kafka-protocol/record-batch.ts';
+import type { FieldValues, ExistingTopic } from './largest-requests.ts';
 import { CHANGES_MAX } from './valid-values.ts';
 
 const GZIP = 1;
@@ -62,15 +63,17 @@ const patterns = {
 };
 
 /** By API: `values` replace those of a request with one element in each array. */
-export function specialRequests(existing) {
-  const produce = (count: number, records) => () => ({
-    topicData: [{ ...existing, partitionData: new Array(count).fill({ index: 0, records: records() }) }],
+export function specialRequests(
+  existing: ExistingTopic,
+): Record<string, { title: string; values: () => FieldValues }[]> {
+  const produce = (count: number, records: () => Buffer) => () => ({
+    topicData: [{ ...existing, partitionData: new Array<object>(count).fill({ index: 0, records: records() }) }],
   });
   const withPatterns = (field: string) =>
     Object.entries(patterns).map(([title, pattern]) => ({ title, values: () => ({ [field]: pattern }) }));
   const skewed = (field: string) => [
     { ...existing, [field]: numbers(25_000) },
-    ...new Array(15_000).fill({ ...existing, [field]: [0] }),
+    ...new Array<object>(15_000).fill({ ...existing, [field]: [0] }),
   ];
   const streamsTopic = { name: 'repartition', partitions: 2 ** 31 - 1, replicationFactor: 1, topicConfigs: [] };
   return {

@@ -30,7 +30,7 @@ const acl = {
 const config = { resourceType: 2, name: 'retention.ms', value: '86400000' };
 const noMember = { memberId: '', generationIdOrMemberEpoch: -1 };
 
-const byApi = {
+const byApi: Record<string, object> = {
   Produce: { acks: 1, transactionalId: null, records: recordBatch(['x']) },
   ListOffsets: { timestamp: 1 },
   OffsetCommit: noMember,
@@ -84,7 +84,7 @@ const byApi = {
 };
 
 /** The values for the requests of an API, by field name; the empty name is for the elements of lists of scalars. */
-export const validValues = (apiName) => ({
+export const validValues = (apiName: string) => ({
   ...everyApi,
   // A new group for each request, because joining again is cheaper.
   ...(/^JoinGroup|GroupHeartbeat$/.test(apiName) && { groupId: randomUUID() }),

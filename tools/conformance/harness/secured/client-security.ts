@@ -13,7 +13,7 @@ export function clientCredentials() {
   const { 'ssl.ca.location': caFile, 'sasl.username': username, 'sasl.password': password } = librdkafkaSecurity();
   if (caFile === undefined) return undefined;
   const authorization = `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`;
-  return { caFile, username, password, authorization };
+  return { caFile, username: username!, password: password!, authorization };
 }
 
 /** The HTTP headers that authenticate the user. */

@@ -3,7 +3,12 @@ import { expect, until } from '../process.ts';
 /**
  * Expects `attempt` to fail with an error that matches `expected`, and the audit log to get a line that matches `noted`.
  */
-export async function expectRejection({ audit }, attempt, expected: RegExp, noted = expected) {
+export async function expectRejection(
+  { audit }: { audit: () => string },
+  attempt: () => Promise<unknown>,
+  expected: RegExp,
+  noted = expected,
+) {
   const before = audit().length;
   const actual = await attempt().then(() => undefined, String);
   expect(

@@ -2,18 +2,34 @@
 // and `ca`, and either `pem`, or a `mechanism` with `user` and `password` or with `token` and `tokenUrl`.
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { Kafka, logLevel, Partitioners } from 'kafkajs';
+import { Kafka, logLevel, Partitioners, type KafkaConfig, type SASLOptions } from 'kafkajs';
 import { mainClasses } from '../clients/kafka-tools.ts';
 import { kafkaClassPath, python } from '../prerequisites.ts';
 import { expect, run } from '../process.ts';
 import { writeProperties } from '../properties.ts';
 
-const protocol = ({ mechanism }) => ({
+/** How a client reaches a broker and authenticates. `ca` and `pem` are paths. */
+export interface Login {
+  address: string;
+  ca: string;
+  pem?: string | undefined;
+  mechanism?: string | undefined;
+  user?: string | undefined;
+  password?: string | undefined;
+  token?: string | undefined;
+  tokenUrl?: string | undefined;
+}
+
+export interface TopicLogin extends Login {
+  topic: string;
+}
+
+const protocol = ({ mechanism }: Login) => ({
   'security.protocol': mechanism ? 'SASL_SSL' : 'SSL',
   ...(mechanism && { 'sasl.mechanism': mechanism }),
 });
 
-async function kcat(login) {
+async function kcat(login: TopicLogin) {
   const { address, topic, ca, pem, user, password, tokenUrl } = login;
   const keys = {
     ...protocol(login),
@@ -31,7 +47,9 @@ async function kcat(login) {
   };
   const args = ['-b', address, '-t', topic, ...Object.entries(keys).flatMap((each) => ['-X', each.join('=')])];
   // Debian's librdkafka cannot fetch OAuth tokens; the build in the confluent-kafka Python package can.
-  const env = tokenUrl && { LD_PRELOAD: globSync(join(python(), '../../lib/*/*/confluent_kafka.libs/librdkafka*'))[0] };
+  const env = tokenUrl
+    ? { LD_PRELOAD: globSync(join(python(), '../../lib/*/*/confluent_kafka.libs/librdkafka*'))[0] }
+    : undefined;
   await run('kcat', [...args, '-P', '-X', 'message.timeout.ms=8000'], { input: 'kcat\n', env });
   expect(
     (await run('kcat', [...args, '-C', '-o', '-1', '-c', '1'], { env })).stdout === 'kcat\n',
@@ -40,8 +58,8 @@ async function kcat(login) {
 }
 
 export function kafkajsClient(
-  { address, ca, pem, mechanism, user: username, password, token }: Record<string, any>,
-  more = {},
+  { address, ca, pem, mechanism, user: username, password, token }: Login,
+  more: Partial<KafkaConfig> = {},
 ) {
   return new Kafka({
     brokers: [address],
@@ -50,11 +68,14 @@ export function kafkajsClient(
     retry: { retries: 2, initialRetryTime: 50 },
     ...more,
     ssl: { ca: readFileSync(ca), ...(pem && { key: readFileSync(pem), cert: readFileSync(pem) }) },
-    sasl: mechanism && { mechanism, username, password, oauthBearerProvider: async () => ({ value: token }) },
+    // KafkaJS accepts a mechanism in either case and ignores the options of the others, but its types allow neither.
+    ...(mechanism && {
+      sasl: { mechanism, username, password, oauthBearerProvider: async () => ({ value: token }) } as SASLOptions,
+    }),
   });
 }
 
-async function kafkajs(login) {
+async function kafkajs(login: TopicLogin) {
   const { topic } = login;
   const producer = kafkajsClient(login).producer({ createPartitioner: Partitioners.DefaultPartitioner });
   // The client's own retries must outlast the creation of __consumer_offsets.
@@ -66,9 +87,9 @@ async function kafkajs(login) {
   });
   try {
     await producer.connect();
-    const [{ baseOffset }] = await producer.send({ topic, messages: [{ value: 'kafkajs' }] });
+    const { baseOffset } = (await producer.send({ topic, messages: [{ value: 'kafkajs' }] }))[0]!;
     await consumer.subscribe({ topic, fromBeginning: true });
-    await new Promise((resolve, reject) => {
+    await new Promise<undefined>((resolve, reject) => {
       consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || reject(payload.error));
       consumer
         .run({
@@ -84,7 +105,7 @@ async function kafkajs(login) {
 }
 
 /** One of Kafka's tools; gives what it has printed. */
-export async function javaTool(login, tool: string, words: string) {
+export async function javaTool(login: Login, tool: keyof typeof mainClasses, words: string) {
   const { address, ca, pem, mechanism, user, password, tokenUrl } = login;
   const security = 'org.apache.kafka.common.security';
   const module = mechanism === 'PLAIN' ? 'plain.PlainLoginModule' : 'scram.ScramLoginModule';
@@ -115,7 +136,7 @@ export async function javaTool(login, tool: string, words: string) {
 export const kafkaClients = {
   kcat,
   kafkajs,
-  Java: (login) =>
+  Java: (login: TopicLogin) =>
     javaTool(login, 'kafka-e2e-latency', `--topic ${login.topic} --num-records 1 --producer-acks all --record-size 8`),
-  aiokafka: (login) => run(python(), [join(import.meta.dirname, 'round_trip.py'), JSON.stringify(login)]),
+  aiokafka: (login: TopicLogin) => run(python(), [join(import.meta.dirname, 'round_trip.py'), JSON.stringify(login)]),
 };

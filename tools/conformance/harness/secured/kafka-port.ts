@@ -1,25 +1,61 @@
 // Authentication checks on the Kafka listeners. `fixture` belongs to case `security/authentication`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import type * as Certificates from '../../../../libs/adapter/tls/src/certificates.ts';
 import { loadSource } from '../../../generate/load-source.ts';
 import { expect } from '../process.ts';
-import { javaTool, kafkaClients, kafkajsClient } from './kafka-clients.ts';
+import type { Issuer } from './issuer.ts';
+import { javaTool, kafkaClients, kafkajsClient, type Login, type TopicLogin } from './kafka-clients.ts';
 import { expectRejection } from './expect-rejection.ts';
+import type { SecuredNode } from './secured-node.ts';
+import type { SecurityDirectory } from './security-directory.ts';
 
-const { issueCertificate, createCertificateAuthority } = await loadSource('libs/adapter/tls/src/certificates.ts');
+/** The logins of user alice, by mechanism. */
+export type Ways = Record<'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512', TopicLogin> & {
+  mTLS: TopicLogin & { pem: string };
+  OAUTHBEARER: TopicLogin & { token: string };
+};
+
+/** What the steps of case `security/authentication` share. */
+export interface SecurityFixture {
+  directory: SecurityDirectory;
+  issuer: Issuer;
+  node: SecuredNode;
+  ways: Ways;
+  /** The password of user alice. */
+  password: string;
+  /** Every secret so far. */
+  canaries: string[];
+  /** Adds a secret to `canaries`, by default a new one, and returns it. */
+  canary: (secret?: string) => string;
+  /** Texts that must contain no secret, by their origin. */
+  seen: { traces: string; [origin: string]: string };
+  /** Reads the audit log. */
+  audit: () => string;
+  /** The lifetime of a SCRAM-SHA-256 session. */
+  loginMs: number;
+}
+
+const { issueCertificate, createCertificateAuthority }: typeof Certificates = await loadSource(
+  'libs/adapter/tls/src/certificates.ts',
+);
 const { kcat, kafkajs } = kafkaClients;
 const wrongPassword = /wrong user name or password/;
 
 /** The five ways in which user alice can authenticate. */
-export async function waysIn({ node, directory, issuer, password }) {
+export async function waysIn({
+  node,
+  directory,
+  issuer,
+  password,
+}: Pick<SecurityFixture, 'node' | 'directory' | 'issuer' | 'password'>): Promise<Ways> {
   const common = { address: node.at.CLIENTS, topic: 'orders', ca: directory.file('ca.crt'), user: 'alice' };
-  const withPassword = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'].map((mechanism) => [
-    mechanism,
-    { ...common, mechanism, password },
-  ]);
+  const withPassword = (mechanism: string) => ({ ...common, mechanism, password });
   return {
     mTLS: { ...common, address: node.at.MTLS, pem: await directory.certificate('alice') },
-    ...Object.fromEntries(withPassword),
+    PLAIN: withPassword('PLAIN'),
+    'SCRAM-SHA-256': withPassword('SCRAM-SHA-256'),
+    'SCRAM-SHA-512': withPassword('SCRAM-SHA-512'),
     OAUTHBEARER: {
       ...common,
       mechanism: 'OAUTHBEARER',
@@ -29,15 +65,15 @@ export async function waysIn({ node, directory, issuer, password }) {
   };
 }
 
-export async function everyClient({ ways }) {
+export async function everyClient({ ways }: SecurityFixture) {
   for (const [name, client] of Object.entries(kafkaClients))
     for (const [way, login] of Object.entries(ways))
       await client(login).catch((error) => expect(false, `${name} with ${way}: ${error.message}`));
 }
 
-export async function wrongSecrets(fixture) {
+export async function wrongSecrets(fixture: SecurityFixture) {
   const { ways, issuer, canary } = fixture;
-  const listTopics = (login) => javaTool(login, 'kafka-topics', '--list');
+  const listTopics = (login: Login) => javaTool(login, 'kafka-topics', '--list');
   for (const client of Object.values({ ...kafkaClients, Java: listTopics }))
     await expectRejection(fixture, () => client({ ...ways['SCRAM-SHA-512'], password: canary() }), wrongPassword);
   for (const login of [
@@ -47,7 +83,7 @@ export async function wrongSecrets(fixture) {
   ])
     await expectRejection(fixture, () => kafkajs(login), wrongPassword);
   const [, claims] = ways.OAUTHBEARER.token.split('.');
-  const tokens = [
+  const tokens: [string, RegExp][] = [
     [await issuer.token('alice', { exp: 1 }), /the token has expired/],
     [await issuer.token('alice', { aud: 'another' }), /not valid.*aud/],
     [await issuer.token('alice', { iss: 'another' }), /not valid.*iss/],
@@ -62,12 +98,12 @@ export async function wrongSecrets(fixture) {
   await expectRejection(fixture, () => kafkajs(ways.OAUTHBEARER), /not valid.*key/);
 }
 
-export async function wrongCertificates(fixture) {
+export async function wrongCertificates(fixture: SecurityFixture) {
   const { ways, directory } = fixture;
   const [key, certificate] = ['ca.key', 'ca.crt'].map((name) => readFileSync(directory.file(name), 'utf8'));
   const pem = directory.file('wrong.pem');
-  const wrong = [
-    [{ key, certificate }, -0.5, /CERT_HAS_EXPIRED/],
+  const wrong: [Certificates.KeyPair, number, RegExp][] = [
+    [{ key: key!, certificate: certificate! }, -0.5, /CERT_HAS_EXPIRED/],
     [await createCertificateAuthority({ name: 'foreign', days: 1 }), 1, /not trusted/],
   ];
   for (const [authority, days, noted] of wrong) {
@@ -79,7 +115,7 @@ export async function wrongCertificates(fixture) {
   await expectRejection(fixture, () => kcat({ ...ways.PLAIN, address }), /certificate verify failed/, /alert/);
 }
 
-export async function aclsByBothTools(fixture) {
+export async function aclsByBothTools(fixture: SecurityFixture) {
   const { ways, node, directory } = fixture;
   const admin = { ...ways['SCRAM-SHA-512'], user: 'admin', password: directory.admin['sasl.password'] };
   const rule = '--deny-principal User:alice --operation Write --topic ord --resource-pattern-type prefixed';
@@ -92,7 +128,7 @@ export async function aclsByBothTools(fixture) {
 }
 
 /** Checks revoked credentials. SCRAM-SHA-256 sessions expire after `loginMs` here. */
-export async function revoked(fixture) {
+export async function revoked(fixture: SecurityFixture) {
   const { ways, node, loginMs } = fixture;
   const client = kafkajsClient(ways['SCRAM-SHA-256'], { reauthenticationThreshold: loginMs / 2 }).admin();
   try {

@@ -3,26 +3,32 @@
 import { readFileSync } from 'node:fs';
 import { request, type RequestOptions } from 'node:https';
 import { text } from 'node:stream/consumers';
+import type { AdminMethod, AdminRequest, AdminResponse } from '../clients/admin-messages.ts';
 import { zookeeperMain } from '../clients/zkcli.ts';
 import { milenaJson } from '../cluster.ts';
 import { grpcurl, python } from '../prerequisites.ts';
 import { expect, run } from '../process.ts';
 import { expectRejection } from './expect-rejection.ts';
+import type { SecurityFixture } from './kafka-port.ts';
 
-const showing = (pem) => ['-cert', pem, '-key', pem];
-const basic = (user: string, password) => ['-H', `authorization: Basic ${btoa(`${user}:${password}`)}`];
+const showing = (pem: string) => ['-cert', pem, '-key', pem];
+const basic = (user: string, password: string) => ['-H', `authorization: Basic ${btoa(`${user}:${password}`)}`];
 
 const caller =
-  ({ directory, node }, listener: string) =>
-  async (as, method, body = {}) => {
+  ({ directory, node }: SecurityFixture, listener: keyof SecurityFixture['node']['at']) =>
+  async <Response>(as: readonly string[], method: string, body: object = {}): Promise<Response> => {
     const args = ['-cacert', directory.file('ca.crt'), ...as, '-d', JSON.stringify(body)];
     return JSON.parse((await run(grpcurl(), [...args, node.at[listener], `milena.${method}`])).stdout);
   };
 
 /** Sends an HTTPS request, a POST if there is a `body`, and returns the response body. */
-export function https({ directory }, url: string, { body, ...options }: RequestOptions & { body?: string } = {}) {
+export function https(
+  { directory }: Pick<SecurityFixture, 'directory'>,
+  url: string,
+  { body, ...options }: RequestOptions & { body?: string } = {},
+) {
   const posted = body && { method: 'POST', headers: { 'content-type': 'application/json' } };
-  return new Promise((resolve, reject) =>
+  return new Promise<string>((resolve, reject) =>
     request(`https://${url}`, { ca: readFileSync(directory.file('ca.crt')), ...posted, ...options }, (incoming) =>
       resolve(text(incoming)),
     )
@@ -31,9 +37,10 @@ export function https({ directory }, url: string, { body, ...options }: RequestO
   );
 }
 
-export async function gateway(fixture) {
+export async function gateway(fixture: SecurityFixture) {
   const { ways, issuer, directory, node, password, canary } = fixture;
-  const call = (as, method: string, body) => caller(fixture, 'GRPC')(as, `admin.v1.${method}`, body);
+  const call = <Method extends AdminMethod>(as: readonly string[], method: Method, body?: AdminRequest<Method>) =>
+    caller(fixture, 'GRPC')<AdminResponse<Method>>(as, `admin.v1.${method}`, body);
   const alice = [
     showing(ways.mTLS.pem),
     ['-H', `authorization: Bearer ${await issuer.token('alice')}`],
@@ -42,7 +49,7 @@ export async function gateway(fixture) {
   const hidden = { name: 'topics/salaries' };
   for (const as of alice) {
     const { topics } = await call(as, 'TopicService/ListTopics');
-    expect(topics.map(({ name }) => name).join() === 'topics/orders', `alice sees ${JSON.stringify(topics)}`);
+    expect(topics!.map(({ name }) => name).join() === 'topics/orders', `alice sees ${JSON.stringify(topics)}`);
     await expectRejection(
       fixture,
       () => call(as, 'TopicService/DeleteTopic', hidden),
@@ -64,30 +71,33 @@ export async function gateway(fixture) {
 
   const resource = { resourceType: 'TOPIC', resourceName: 'salaries', patternType: 'LITERAL' };
   const acl = { ...resource, principal: 'User:alice', host: '*', operation: 'DESCRIBE', permissionType: 'ALLOW' };
-  const admin = basic('admin', directory.admin['sasl.password']);
+  const admin = basic('admin', directory.admin['sasl.password']!);
   await expectRejection(
     fixture,
-    () => call(alice[0], 'AclService/CreateAcl', { acl }),
+    () => call(alice[0]!, 'AclService/CreateAcl', { acl }),
     /PermissionDenied/,
     /CreateAcl/,
   );
   await call(admin, 'AclService/CreateAcl', { acl });
   expect(JSON.stringify(await call(admin, 'AclService/ListAcls')).includes('salaries'), 'the ACL is not listed');
   expect(
-    (await call(alice[0], 'TopicService/GetTopic', hidden)).topic.configs === undefined,
+    (await call(alice[0]!, 'TopicService/GetTopic', hidden)).topic!.configs === undefined,
     'alice sees its configuration',
   );
   await call(admin, 'AclService/DeleteAcl', { acl });
   await call(admin, 'GroupService/ListGroups');
 
   const pem = readFileSync(ways.mTLS.pem);
-  const list = (as) => https(fixture, `${node.at.HTTP}/milena.admin.v1.TopicService/ListTopics`, { body: '{}', ...as });
-  for (const as of [{ auth: `alice:${password}` }, { key: pem, cert: pem }])
-    expect(JSON.parse(await list(as)).topics?.length === 1, 'alice does not see her topic alone by HTTP');
+  const list = (as: RequestOptions) =>
+    https(fixture, `${node.at.HTTP}/milena.admin.v1.TopicService/ListTopics`, { body: '{}', ...as });
+  for (const as of [{ auth: `alice:${password}` }, { key: pem, cert: pem }]) {
+    const { topics }: AdminResponse<'TopicService/ListTopics'> = JSON.parse(await list(as));
+    expect(topics?.length === 1, 'alice does not see her topic alone by HTTP');
+  }
   expect((await list({})).includes('unauthenticated'), 'HTTP serves an unauthenticated client');
 }
 
-export async function betweenServices(fixture) {
+export async function betweenServices(fixture: SecurityFixture) {
   const { ways, directory, node } = fixture;
   const controller = caller(fixture, 'CONTROLLER');
   const broker = caller(fixture, 'INTERNAL');
@@ -130,7 +140,7 @@ def show(path):
 show("/config")
 client.stop()`;
 
-export async function zookeeper({ ways, node, directory, canary, seen }) {
+export async function zookeeper({ ways, node, directory, canary, seen }: SecurityFixture) {
   const { ca, pem } = ways.mTLS;
   const digest = `alice:${canary()}`;
   seen.znodes = (await run(python(), ['-c', kazoo, node.at.ZOOKEEPER, ca, pem, digest])).stdout;

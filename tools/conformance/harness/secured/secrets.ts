@@ -4,15 +4,22 @@ import { createPrivateKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { milena } from '../cluster.ts';
 import { capture, expect, run, until } from '../process.ts';
+import type { Properties } from '../properties.ts';
 import { javaTool } from './kafka-clients.ts';
+import type { SecurityFixture } from './kafka-port.ts';
 import { https } from './other-ports.ts';
 
 /** Server config with secrets: PKCS#12 stores for the MTLS listener, an inline encrypted key for HTTP, and users. */
-export async function secretKeys({ directory, canary }) {
+export async function secretKeys({
+  directory,
+  canary,
+}: Pick<SecurityFixture, 'directory' | 'canary'>): Promise<Properties> {
   const own = canary();
   const trust = canary();
   const passphrase = canary();
-  const [pem, keystore, truststore] = ['node-1.pem', 'own.p12', 'trust.p12'].map(directory.file);
+  const pem = directory.file('node-1.pem');
+  const keystore = directory.file('own.p12');
+  const truststore = directory.file('trust.p12');
   await run('openssl', ['pkcs12', '-export', '-in', pem, '-out', keystore, '-passout', `pass:${own}`]);
   await run('keytool', [
     '-importcert',
@@ -31,14 +38,14 @@ export async function secretKeys({ directory, canary }) {
     passphrase,
   });
   canary(key.toString().split('\n')[5]);
-  const of = (listener: string, keys) =>
+  const of = (listener: string, keys: Record<string, string>) =>
     Object.entries(keys).map(([name, text]) => [`listener.name.${listener}.${name}`, text.replaceAll('\n', ' ')]);
   return Object.fromEntries([
     ...of('mtls.ssl.keystore', { type: 'PKCS12', location: keystore, password: own }),
     ...of('mtls.ssl.truststore', { type: 'PKCS12', location: truststore, password: trust }),
     ...of('http.ssl.keystore', {
       location: '',
-      key,
+      key: key.toString(),
       'certificate.chain': capture(/(-----BEGIN CERT.*)/s, readFileSync(pem, 'utf8')),
     }),
     ...of('http.ssl', { 'key.password': passphrase }),
@@ -50,22 +57,22 @@ export async function secretKeys({ directory, canary }) {
 }
 
 /** Sends secrets in requests. Whether accepted or rejected, they must never be echoed. */
-export async function secretsByRequests({ node, directory, ways, canary, seen }) {
+export async function secretsByRequests({ node, directory, ways, canary, seen }: SecurityFixture) {
   const admin = { ...ways['SCRAM-SHA-512'], user: 'admin', password: directory.admin['sasl.password'] };
   await javaTool(admin, 'kafka-configs', `--alter --user carol --add-config SCRAM-SHA-256=[password=${canary()}]`);
   for (const key of ['ssl.key.password', 'listener.name.clients.ssl.key.password', 'sasl.jaas.config', 'plugin.secret'])
     seen[key] = await node
       .admin(`config set broker 1 ${key}=${canary()}`)
-      .catch(({ message }) => message.replace(/.*/, ''));
+      .catch(({ message }: Error) => message.replace(/.*/, ''));
   // The CLI rejects an unknown key, but Kafka's protocol stores it.
   await javaTool(admin, 'kafka-configs', `--alter --broker 1 --add-config plugin.secret=${canary()}`);
   seen.configuration = await javaTool(admin, 'kafka-configs', '--describe --broker 1 --all');
 }
 
-export async function nothingLeaked(fixture) {
+export async function nothingLeaked(fixture: SecurityFixture) {
   const { node, directory, issuer, canary, canaries, seen, audit } = fixture;
   const command = async (...args: string[]) => (await run(process.execPath, [milena, ...args])).stdout;
-  for (const secret of [directory.admin['sasl.password'], ...issuer.issued.map((token) => token.slice(-40))])
+  for (const secret of [directory.admin['sasl.password']!, ...issuer.issued.map((token) => token.slice(-40))])
     canary(secret);
   await until('traces of the gateway', 20_000, () => seen.traces.includes('CreateAcl'));
   const places = {

@@ -11,6 +11,9 @@ import { readProperties, writeProperties } from '../properties.ts';
 import { fetchFrom } from './client-security.ts';
 import { kafkajsClient } from './kafka-clients.ts';
 
+/** Returns the path of a file in the cluster's security directory. */
+type SecurityFile = (name: string) => string;
+
 const USER = 'app';
 /** The only topic that the user may not access. The authorizer would not deny it to a super user. */
 const DENIED_TOPIC = 'denied-by-acl';
@@ -67,9 +70,9 @@ function acl(
 }
 
 /** Creates the ACLs as the administrator. One KafkaJS request takes much less time than a `milena acl` command each. */
-async function createAcls(bootstrap: string, file) {
+async function createAcls(bootstrap: string, file: SecurityFile) {
   const admin = kafkajsClient({
-    address: bootstrap.split(',')[0],
+    address: bootstrap.split(',')[0]!,
     ca: file('ca.crt'),
     mechanism: 'scram-sha-512',
     user: 'admin',
@@ -80,14 +83,14 @@ async function createAcls(bootstrap: string, file) {
 }
 
 /** Only the admin API creates ACLs on subjects, so a cluster with a registry also has a gateway. */
-async function allowSubjects(cluster: Cluster, file) {
-  const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
+async function allowSubjects(cluster: Cluster, file: SecurityFile) {
+  const gateway = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
   const asAdmin = ['--admin-server', gateway, '--command-config', file('admin.properties')];
   await run(process.execPath, [milena, 'acl', 'allow', USER, 'ALL', 'subject', '*', ...asAdmin]);
 }
 
 /** Creates the user as the administrator, and returns its password. */
-async function createUser(bootstrap: string, file) {
+async function createUser(bootstrap: string, file: SecurityFile) {
   const password = randomUUID();
   const asAdmin = ['-b', bootstrap, '--command-config', file('admin.properties')];
   await run(process.execPath, [milena, 'user', 'set', USER, '--password-stdin', ...asAdmin], { input: password });
@@ -95,7 +98,7 @@ async function createUser(bootstrap: string, file) {
 }
 
 /** Writes the user's configuration files, and sets the variables that client-security.ts and the clients read. */
-function configureClients(file, password: string) {
+function configureClients(file: SecurityFile, password: string) {
   const librdkafka = { ...readProperties(file('admin.kcat.conf')), 'sasl.username': USER, 'sasl.password': password };
   // With Nagle's algorithm, a request of more than one TLS record waits 40 ms for a delayed ACK, also from Kafka.
   writeProperties(file(`${USER}.kcat.conf`), { ...librdkafka, 'socket.nagle.disable': 'true' });

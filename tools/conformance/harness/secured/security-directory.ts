@@ -1,13 +1,13 @@
 // Runs `milena init` in a temporary directory.
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { milena } from '../cluster.ts';
 import { run } from '../process.ts';
 import { readProperties } from '../properties.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 
 export async function makeSecurityDirectory() {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-secured-'));
+  const directory = temporaryDirectory('milena-secured');
   const file = (name: string) => join(directory, name);
   await run(process.execPath, [milena, 'init', directory]);
   const keys = readProperties(file('server.properties'));
@@ -24,3 +24,5 @@ export async function makeSecurityDirectory() {
     remove: () => rmSync(directory, { recursive: true, force: true }),
   };
 }
+
+export type SecurityDirectory = Awaited<ReturnType<typeof makeSecurityDirectory>>;

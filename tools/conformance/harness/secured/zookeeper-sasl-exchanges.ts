@@ -3,13 +3,19 @@ import { hash } from 'node:crypto';
 import { ZookeeperSession } from '../clients/zookeeper/session.ts';
 import { capture } from '../process.ts';
 
+/** Directives that replace the usual ones, and the password. */
+type Changes = Partial<
+  Record<'username' | 'realm' | 'nonce' | 'nc' | 'qop' | 'authzid' | 'digest-uri', string | undefined>
+> & { password?: string | Buffer };
+
 export const users = { ann: 'pencil', bob: 'two words', jo: 'grün', li: 'ключ' };
 
-const md5 = (...parts: string[]) => hash('md5', Buffer.concat(parts.map((part) => Buffer.from(part))), 'buffer');
-const hex = (...parts) => md5(...parts).toString('hex');
+const md5 = (...parts: (string | Buffer)[]) =>
+  hash('md5', Buffer.concat(parts.map((part) => Buffer.from(part))), 'buffer');
+const hex = (...parts: (string | Buffer)[]) => md5(...parts).toString('hex');
 
 /** The response to a challenge, and the `rspauth` that the server must return for it. */
-function respond(challenge: string, { password = users.ann, ...changes }) {
+function respond(challenge: string, { password = users.ann, ...changes }: Changes) {
   const usual = {
     charset: 'utf-8',
     username: 'ann',
@@ -34,7 +40,7 @@ function respond(challenge: string, { password = users.ann, ...changes }) {
 }
 
 /** Authenticates with `changes` applied to the directives and `spoil` applied to their text. */
-async function logIn(session: ZookeeperSession, changes = {}, spoil = (text) => text) {
+async function logIn(session: ZookeeperSession, changes: Changes = {}, spoil = (text: string) => text) {
   const challenge = `${(await session.request('sasl', { token: Buffer.alloc(0) })).token}`;
   const { text, rspauth } = respond(challenge, changes);
   const { error, zxid, token } = await session.request('sasl', { token: Buffer.from(spoil(text)) });
@@ -42,11 +48,13 @@ async function logIn(session: ZookeeperSession, changes = {}, spoil = (text) => 
 }
 
 const only = (scheme: string, id: string) => [{ permissions: 31, scheme, id }];
-const trying = (changes, spoil) => async (session) => [await logIn(session, changes, spoil)];
+const trying = (changes: Changes, spoil?: (text: string) => string) => async (session: ZookeeperSession) => [
+  await logIn(session, changes, spoil),
+];
 
 /** Scenarios that return the responses to compare. The result of a final `whoAmI`, or the disconnect, is appended. */
-const scenarios = {
-  'a login, and znodes for the user alone': async (session: ZookeeperSession) => [
+const scenarios: Record<string, (session: ZookeeperSession) => Promise<unknown[]>> = {
+  'a login, and znodes for the user alone': async (session) => [
     await logIn(session),
     await session.request('create', { path: '/named', acl: only('sasl', 'ann') }),
     await session.request('create', { path: '/own', acl: only('auth', '') }),
@@ -88,12 +96,14 @@ const scenarios = {
 };
 
 /** Zxids differ between servers, so only whether one is 0 is compared. */
-const comparable = (response) =>
-  response?.zxid === undefined ? response : { ...response, zxid: Number(response.zxid) === 0, rest: undefined };
+const comparable = (response: unknown) =>
+  typeof response !== 'object' || response === null || !('zxid' in response) || response.zxid === undefined
+    ? response
+    : { ...response, zxid: Number(response.zxid) === 0, rest: undefined };
 
 /** Runs every scenario against the server at `address` and returns the responses by scenario. */
 export async function runSaslExchanges(address: string) {
-  const results = {};
+  const results: Record<string, unknown> = {};
   for (const [name, scenario] of Object.entries(scenarios)) {
     const session = new ZookeeperSession(address);
     await session.begin();
@@ -105,4 +115,5 @@ export async function runSaslExchanges(address: string) {
 }
 
 /** Sorts the identities of a connection, whose order ZooKeeper does not guarantee. */
-const inOrder = (key, value) => (key === 'identities' ? value.map((each) => JSON.stringify(each)).sort() : value);
+const inOrder = (key: string, value: unknown) =>
+  key === 'identities' && Array.isArray(value) ? value.map((each: unknown) => JSON.stringify(each)).sort() : value;

@@ -4,18 +4,39 @@ import { join } from 'node:path';
 import { root } from '../cluster.ts';
 import { run } from '../process.ts';
 
+/** A schema and the schemas that it references (README.md). */
+export type SchemaFormat = { schemas: { name: string; text: string }[] } & (
+  { type: 'AVRO' | 'JSON'; message?: undefined } | { type: 'PROTOBUF'; message: string; descriptors: string }
+);
+
+/** The options and the result of each action of a serializer's wrapper (README.md). */
+export interface SerializerActions {
+  write: [{ topic: string; format: SchemaFormat; setting: SerializerSetting; values: string[] }, unknown];
+  read: [{ topics: string[]; format: SchemaFormat; count: number }, string[]];
+}
+
+/** A format with a value that conforms to it. */
+export interface FormatSample {
+  name: string;
+  value: object;
+  format: SchemaFormat;
+}
+
+/** How a serializer finds the id of its schema (README.md). */
+export type SerializerSetting = 'default' | 'lookup' | 'normalize' | 'latest';
+
 const directory = join(import.meta.dirname, 'schemas');
 const schema = (file: string, name = file) => ({ name, text: readFileSync(join(directory, file), 'utf8') });
 const customer = { name: 'Zoë', address: { city: '서울' } };
 const order = { tags: ['new', 'paid'], weight: 1.5, customer };
 
 /** Returns the formats, each with its `name` and a `value` whose `name` the caller sets. buf writes a file into `scratch`. */
-export async function loadFormats(scratch: string) {
+export async function loadFormats(scratch: string): Promise<FormatSample[]> {
   const buf = join(root, 'node_modules', '@bufbuild', 'buf', 'bin', 'buf');
   const output = join(scratch, 'descriptors.binpb');
   const flags = ['--as-file-descriptor-set', '--exclude-source-info', '-o', output];
   await run(process.execPath, [buf, 'build', '--config', '{"version":"v2"}', ...flags], { cwd: directory });
-  const protobuf = (message: string, ...files: string[]) => ({
+  const protobuf = (message: string, ...files: string[]): SchemaFormat => ({
     type: 'PROTOBUF',
     schemas: ['address.proto', ...files].map((file) => schema(file)),
     message,

@@ -8,13 +8,14 @@ import * as shareGroups from './areas/share-groups.ts';
 import * as tieredStorage from './areas/tiered-storage.ts';
 import * as transactions from './areas/transactions.ts';
 import * as znodes from './areas/znodes.ts';
+import type { StoredCluster } from './stored-cluster.ts';
 
 /**
  * The content of a stored data directory, in the order in which it is written and checked. Archives have these names.
  */
 export const AREAS: Record<
   string,
-  { write(stored: any): Promise<unknown>; check(stored: any, written: any): Promise<void> }
+  { write(stored: StoredCluster): Promise<unknown>; check(stored: StoredCluster, written: unknown): Promise<void> }
 > = {
   brokers,
   records,

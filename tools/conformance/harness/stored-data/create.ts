@@ -33,10 +33,10 @@ async function snapshotController(stored: StoredCluster) {
   await until('a snapshot of epoch 2', WITHIN_MS, () => files().some((path) => /-0+2\.checkpoint$/.test(path)));
 }
 
-async function stopNodes({ cluster }) {
+async function stopNodes({ cluster }: StoredCluster) {
   await cluster.kill9('broker', 2);
-  cluster.dev.kill('SIGTERM');
-  await until('the nodes to stop', WITHIN_MS, () => cluster.dev.exitCode !== null);
+  cluster.dev!.kill('SIGTERM');
+  await until('the nodes to stop', WITHIN_MS, () => cluster.dev!.exitCode !== null);
   cluster.signal('controller', 101, 'SIGTERM');
   await cluster.exited('controller', 101, WITHIN_MS);
 }
@@ -44,7 +44,7 @@ async function stopNodes({ cluster }) {
 async function writeArchive(data: string, archive: string) {
   rmSync(join(data, 'broker-3'), { recursive: true });
   const layout = join(data, 'cluster.json');
-  const withoutPorts = (key, value) => (key === 'listeners' ? {} : value);
+  const withoutPorts = (key: string, value: unknown) => (key === 'listeners' ? {} : value);
   writeFileSync(layout, JSON.stringify(JSON.parse(readFileSync(layout, 'utf8')), withoutPorts));
   for (const path of filesOf(data)) {
     if (OMITTED.test(basename(path))) rmSync(path);
@@ -56,14 +56,14 @@ async function writeArchive(data: string, archive: string) {
 
 const problem = await unmet(['kcat', 'rawClient']);
 expect(problem === undefined, `${problem}`);
-const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const { version }: { version: string } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 const archive = join(VERSIONS, `${version}.tar.gz`);
 const data = newDirectory();
 // With this directory, `milena dev` enables tiered storage.
 mkdirSync(join(data, 'remote'));
 const stored = await startStoredCluster({ data, startMs: WRITTEN_MS, brokers: 3 });
 try {
-  const areas = {};
+  const areas: Record<string, unknown> = {};
   for (const [name, area] of Object.entries(AREAS)) areas[name] = (await area.write(stored)) ?? {};
   await snapshotController(stored);
   await stopNodes(stored);

@@ -1,12 +1,11 @@
 // The cluster that writes or reads a stored data directory, with the clients that the areas use.
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { milena, root, startCluster, type ClusterOptions, type Cluster } from '../cluster.ts';
-import { recordBatch } from '../differential/kafka-protocol/record-batch.ts';
+import { recordBatch, type BatchHeader, type BatchRecord } from '../differential/kafka-protocol/record-batch.ts';
 import { RecordingKafkaClient } from '../differential/kafka-protocol/recording-kafka-client.ts';
 import { recordsTo } from '../differential/kafka-protocol/topics.ts';
 import { expect, run, until } from '../process.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 
 export const VERSIONS = join(root, 'tools', 'conformance', 'harness', 'stored-data', 'versions');
 /** The nodes' time when an archive is written. */
@@ -39,7 +38,7 @@ const CONFIG = [
 /** The errors of a leader or a coordinator that is not ready, and CONCURRENT_TRANSACTIONS. */
 const RETRIED = [3, 5, 6, 14, 15, 16, 51, 100];
 
-export const newDirectory = () => mkdtempSync(join(tmpdir(), 'milena-stored-'));
+export const newDirectory = () => temporaryDirectory('milena-stored');
 
 /** Counts the records in the metadata log of a stopped cluster by their type. */
 export async function metadataRecordTypes(data: string) {
@@ -48,7 +47,7 @@ export async function metadataRecordTypes(data: string) {
   const records = stdout
     .trim()
     .split('\n')
-    .map((line) => JSON.parse(line));
+    .map((line): { type: string } => JSON.parse(line));
   const byType = Object.entries(Object.groupBy(records, ({ type }) => type));
   return Object.fromEntries(byType.map(([type, ofType]) => [type, ofType?.length]));
 }
@@ -64,11 +63,13 @@ export async function startStoredCluster({ startMs, set = [], ...options }: Clus
 }
 
 export class StoredCluster {
+  readonly cluster: Cluster;
+  /** The nodes' time. */
+  readonly now: () => number;
   #kafka;
 
   constructor(cluster: Cluster, shiftMs: number) {
     this.cluster = cluster;
-    /** The nodes' time. */
     this.now = () => Date.now() + shiftMs;
     this.#kafka = new RecordingKafkaClient(cluster.listener('broker', 1, 'PLAINTEXT'), '');
   }
@@ -84,7 +85,7 @@ export class StoredCluster {
   }
 
   /** Sends a request to broker 1, and throws unless all error codes of the response are 0 or `expected`. */
-  request(api: string, version: number, body, expected = 0) {
+  request<Api extends string>(api: Api, version: number, body: object, expected = 0) {
     return until(`a response to ${api}`, WITHIN_MS, async () => {
       const response = await this.#kafka.request(api, version, body, { timeoutMs: WITHIN_MS });
       const text = JSON.stringify(response);
@@ -97,14 +98,18 @@ export class StoredCluster {
   }
 
   /** Creates a topic with one partition, and returns its id. */
-  async createTopic(topic: string, configs = {}) {
+  async createTopic(topic: string, configs: Record<string, string> = {}) {
     const Configs = Object.entries(configs).map(([Name, Value]) => ({ Name, Value }));
     const Topics = [{ Topic: topic, NumPartitions: 1, ReplicationFactor: -1, Configs }];
     return (await this.request('CreateTopics', 7, { TimeoutMillis: WITHIN_MS, Topics })).Topics[0].TopicID;
   }
 
   /** Produces one `recordBatch` to partition 0, and returns its offset. `error` is the expected error code. */
-  async produce(topic: string, records, { transactionalId, error, ...header }: Record<string, any> = {}) {
+  async produce(
+    topic: string,
+    records: readonly (string | BatchRecord)[],
+    { transactionalId, error, ...header }: BatchHeader & { transactionalId?: string; error?: number } = {},
+  ) {
     const batch = recordBatch(records, { firstTimestamp: this.now(), ...header });
     const body = { ...recordsTo(topic, batch), TimeoutMillis: WITHIN_MS, TransactionID: transactionalId };
     return (await this.request('Produce', 12, body, error)).Topics[0].Partitions[0].BaseOffset;
@@ -126,7 +131,7 @@ export class StoredCluster {
   /** Returns the committed offset of a group in partition 0, with its metadata. */
   async committed(Group: string, Topic: string) {
     const { Topics } = await this.request('OffsetFetch', 7, { Group, Topics: [{ Topic, Partitions: [0] }] });
-    const [{ Offset, Metadata }] = Topics[0].Partitions;
+    const { Offset, Metadata } = Topics[0].Partitions[0];
     return [Offset, Metadata];
   }
 

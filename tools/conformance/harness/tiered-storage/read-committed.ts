@@ -6,10 +6,17 @@ import { createInterface } from 'node:readline';
 import { kafkaClassPath } from '../prerequisites.ts';
 import { expect } from '../process.ts';
 
+interface ReadRecord {
+  partition: number;
+  offset: number;
+  key: string;
+  valueBytes: number;
+}
+
 const READ_WITHIN_MS = 600_000;
 
 /** The command line of each consumer. Both check the batches' CRCs, and fail if offset 0 is out of range. */
-const CONSUMERS = {
+const CONSUMERS: Record<string, (bootstrap: string, topic: string) => string[]> = {
   librdkafka: (bootstrap: string, topic: string) => [
     ...['kcat', '-C', '-b', bootstrap, '-t', topic, '-o', '0', '-e', '-q', '-f', '%p %o %S %k\n'],
     ...['isolation.level=read_committed', 'auto.offset.reset=error', 'check.crcs=true'].flatMap((each) => ['-X', each]),
@@ -23,18 +30,22 @@ const CONSUMERS = {
 export const CONSUMER_NAMES = Object.keys(CONSUMERS);
 
 /** Calls `onRecord` with the partition, offset, key and value size of each record that the consumer `name` receives. */
-export async function readCommitted(name: string, { bootstrap, topic }, onRecord) {
-  const [command, ...args] = CONSUMERS[name](bootstrap, topic);
-  const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'], timeout: READ_WITHIN_MS });
+export async function readCommitted(
+  name: string,
+  { bootstrap, topic }: { bootstrap: string; topic: string },
+  onRecord: (record: ReadRecord) => unknown,
+) {
+  const [command, ...args] = CONSUMERS[name]!(bootstrap, topic);
+  const child = spawn(command!, args, { stdio: ['ignore', 'pipe', 'pipe'], timeout: READ_WITHIN_MS });
   const closed = once(child, 'close');
   let errors = '';
-  child.stderr.on('data', (chunk) => (errors = `${errors}${chunk}`.slice(-2_000)));
+  child.stderr.on('data', (chunk: Buffer) => (errors = `${errors}${chunk}`.slice(-2_000)));
   try {
     for await (const line of createInterface({ input: child.stdout })) {
       const [partition, offset, valueBytes, key] = line.split(' ');
-      onRecord({ partition: Number(partition), offset: Number(offset), valueBytes: Number(valueBytes), key });
+      onRecord({ partition: Number(partition), offset: Number(offset), valueBytes: Number(valueBytes), key: key! });
     }
-    const [code, signal] = await closed;
+    const [code, signal]: (number | string | null)[] = await closed;
     expect(code === 0, `the consumer of ${name} ended with ${code ?? signal}: ${errors}`);
   } finally {
     child.kill();

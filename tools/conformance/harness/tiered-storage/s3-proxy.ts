@@ -1,8 +1,15 @@
 // An HTTP proxy in front of an S3 service, which counts the requests and injects latency and faults.
 import { once } from 'node:events';
-import { Agent, createServer, request, type IncomingHttpHeaders, type ServerResponse } from 'node:http';
+import {
+  Agent,
+  createServer,
+  request,
+  type IncomingHttpHeaders,
+  type ServerResponse,
+  type IncomingMessage,
+} from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import { pipeline } from 'node:stream';
+import { pipeline, type Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { reservePort } from '../properties.ts';
 
@@ -24,22 +31,22 @@ export interface TlsIdentity {
 }
 export type S3Operation = 'put' | 'get' | 'list' | 'delete' | 'copy';
 
-const ERRORS = {
+const ERRORS: Partial<Record<S3Fault, { status: number; code: string; message: string }>> = {
   throttled: { status: 503, code: 'SlowDown', message: 'Please reduce your request rate.' },
   denied: { status: 403, code: 'InvalidAccessKeyId', message: 'The access key does not exist.' },
   'not-implemented': { status: 501, code: 'NotImplemented', message: 'The store lacks this functionality.' },
 };
 
-function operationOf({ method, url, headers }): S3Operation {
+function operationOf({ method, url, headers }: IncomingMessage): S3Operation {
   if (method === 'PUT') return 'x-amz-copy-source' in headers ? 'copy' : 'put';
   if (method === 'POST' || method === 'DELETE') return 'delete';
-  return url.includes('list-type=') ? 'list' : 'get';
+  return url!.includes('list-type=') ? 'list' : 'get';
 }
 
-const bodyBytesOf = ({ headers }) => Number(headers['content-length'] ?? 0);
+const bodyBytesOf = ({ headers }: IncomingMessage) => Number(headers['content-length'] ?? 0);
 
 /** Forwards the first half of the body of `message` to `target`, and then resets the client's connection. */
-function forwardHalf(message, target, response) {
+function forwardHalf(message: IncomingMessage, target: Writable, response: ServerResponse) {
   let restBytes = Math.floor(bodyBytesOf(message) / 2);
   message.on('data', (piece: Buffer) => {
     if (restBytes < 0) return;
@@ -53,7 +60,10 @@ function forwardHalf(message, target, response) {
   message.on('end', () => restBytes < 0 || response.destroy());
 }
 
-class S3Proxy {
+export class S3Proxy {
+  readonly target: string;
+  readonly endpoint: string;
+  readonly listening: Promise<unknown>;
   /** Delays every request, as the distance to a real store does. */
   latencyMs = 0;
   /** The fault of every request, or a function that chooses the fault of each. */
@@ -66,27 +76,38 @@ class S3Proxy {
   #agent = new Agent({ keepAlive: true });
   #server;
 
-  constructor({ target, host, port, tls }: { target: string; host: string; port: number; tls?: TlsIdentity }) {
+  constructor({
+    target,
+    host,
+    port,
+    tls,
+  }: {
+    target: string;
+    host: string;
+    port: number;
+    tls?: TlsIdentity | undefined;
+  }) {
     const options = { noDelay: true, requestTimeout: 0, keepAliveTimeout: 20_000 };
-    const serve = (incoming, response) => void this.#serve(incoming, response);
+    const serve = (incoming: IncomingMessage, response: ServerResponse) => void this.#serve(incoming, response);
     this.#server = tls === undefined ? createServer(options, serve) : createTlsServer({ ...options, ...tls }, serve);
     this.target = target;
     this.endpoint = `${tls === undefined ? 'http' : 'https'}://${host}:${port}`;
     this.listening = once(this.#server.listen(port, host), 'listening');
   }
 
-  async #serve(incoming, response) {
+  async #serve(incoming: IncomingMessage, response: ServerResponse) {
     const { method, url: path, headers } = incoming;
     const operation = operationOf(incoming);
     this.requests[operation] += 1;
-    const fault = typeof this.fault === 'function' ? this.fault({ operation, method, path, headers }) : this.fault;
+    const fault =
+      typeof this.fault === 'function' ? this.fault({ operation, method: method!, path: path!, headers }) : this.fault;
     if (this.latencyMs > 0) await delay(this.latencyMs);
     if (response.destroyed) return;
     if (fault === 'hang') return void this.#hung.push(response);
     if (fault === 'reset') return void response.destroy();
-    incoming.on('data', (piece) => (this.receivedBytes += piece.length));
+    incoming.on('data', (piece: Buffer) => (this.receivedBytes += piece.length));
     if (fault !== undefined && fault in ERRORS) {
-      const { status, code, message } = ERRORS[fault];
+      const { status, code, message } = ERRORS[fault]!;
       const body = `<Error><Code>${code}</Code><Message>${message}</Message></Error>`;
       incoming.resume().on('end', () => response.writeHead(status, { 'content-type': 'application/xml' }).end(body));
       return;
@@ -121,7 +142,7 @@ class S3Proxy {
  * Starts a proxy on `host` to the S3 endpoint `target`. While the target is down, the proxy resets each connection.
  * @param options With `tls`, the proxy serves HTTPS.
  */
-export async function startS3Proxy(target: string, { host, tls }: { host: string; tls?: TlsIdentity }) {
+export async function startS3Proxy(target: string, { host, tls }: { host: string; tls?: TlsIdentity | undefined }) {
   const proxy = new S3Proxy({ target, host, tls, port: await reservePort() });
   await proxy.listening;
   return proxy;

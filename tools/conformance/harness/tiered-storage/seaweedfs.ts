@@ -1,13 +1,13 @@
 // SeaweedFS as the S3 service of a case: one process, which the case can kill and restart.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { CreateBucketCommand, GetObjectCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { seaweedfs } from '../prerequisites.ts';
 import { expect, until } from '../process.ts';
 import { reservePort } from '../properties.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 
 export const BUCKET = 'milena';
 /** The environment with which the AWS SDK authenticates to SeaweedFS. */
@@ -17,7 +17,7 @@ const READY_WITHIN_MS = 120_000;
 const LOG_CHARACTERS_MAX = 4_000;
 
 /** A client of the AWS SDK for SeaweedFS, or for a proxy in front of it. */
-export function s3Client(endpoint) {
+export function s3Client(endpoint: string) {
   const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey } = S3_CREDENTIALS;
   return new S3Client({
     endpoint,
@@ -31,6 +31,9 @@ export function s3Client(endpoint) {
 }
 
 class Seaweedfs {
+  readonly directory: string;
+  readonly endpoint: string;
+  readonly args: string[];
   #child: ChildProcess | undefined;
   #log = '';
   #hasBucket = false;
@@ -46,7 +49,7 @@ class Seaweedfs {
     const env = { ...process.env, ...S3_CREDENTIALS };
     const child = spawn(seaweedfs(), this.args, { cwd: this.directory, env, stdio: ['ignore', 'ignore', 'pipe'] });
     this.#child = child;
-    child.stderr.on('data', (chunk) => (this.#log = `${this.#log}${chunk}`.slice(-LOG_CHARACTERS_MAX)));
+    child.stderr.on('data', (chunk: Buffer) => (this.#log = `${this.#log}${chunk}`.slice(-LOG_CHARACTERS_MAX)));
     const client = s3Client(this.endpoint);
     await until('SeaweedFS to accept writes', READY_WITHIN_MS, () => {
       expect(child.exitCode === null, `SeaweedFS has ended:\n${this.#log}`);
@@ -54,16 +57,16 @@ class Seaweedfs {
     }).finally(() => client.destroy());
   }
 
-  async #probe(client) {
-    const send = (command) => client.send(command, { abortSignal: AbortSignal.timeout(3_000) });
+  async #probe(client: S3Client) {
+    const briefly = () => ({ abortSignal: AbortSignal.timeout(3_000) });
     if (!this.#hasBucket) {
-      await send(new CreateBucketCommand({ Bucket: BUCKET })).catch((error) => {
+      await client.send(new CreateBucketCommand({ Bucket: BUCKET }), briefly()).catch((error: Error) => {
         if (!error.name.startsWith('BucketAlready')) throw error;
       });
     }
     this.#hasBucket = true;
-    await send(new PutObjectCommand({ ...PROBE, Body: Buffer.alloc(4_096) }));
-    await (await send(new GetObjectCommand(PROBE))).Body.transformToByteArray();
+    await client.send(new PutObjectCommand({ ...PROBE, Body: Buffer.alloc(4_096) }), briefly());
+    await (await client.send(new GetObjectCommand(PROBE), briefly())).Body!.transformToByteArray();
     return true;
   }
 
@@ -84,8 +87,8 @@ class Seaweedfs {
 
 /** Starts SeaweedFS on free ports, with the empty bucket `BUCKET`. The case must list `seaweedfs` in its `needs`. */
 export async function startSeaweedfs() {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-seaweedfs-'));
-  const ports = {};
+  const directory = temporaryDirectory('milena-seaweedfs');
+  const ports: Record<string, number> = {};
   for (const part of ['master', 'volume', 'filer', 's3']) {
     for (const option of [`${part}.port`, `${part}.port.grpc`]) ports[option] = await reservePort();
   }
@@ -106,7 +109,7 @@ export async function startSeaweedfs() {
   };
   const args = ['server', ...Object.entries(options).map(([name, value]) => `-${name}=${value}`)];
   const server = new Seaweedfs({ directory, endpoint: `http://127.0.0.1:${ports['s3.port']}`, args });
-  await server.start().catch(async (error) => {
+  await server.start().catch(async (error: Error) => {
     await server.stop();
     throw error;
   });

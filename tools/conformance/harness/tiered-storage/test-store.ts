@@ -1,18 +1,18 @@
 // The object store of a case, and the options that make a cluster of any kind use it:
 //   const store = await startS3Store();
 //   const cluster = await startCluster(store.clusterOptions({ controllers: 1, set: [...] }));
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import type * as ObjectStores from '@milena/object-store';
 import { loadSource } from '../../../generate/load-source.ts';
 import type { ClusterOptions } from '../cluster.ts';
 import { expect } from '../process.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { startS3Proxy, type TlsIdentity } from './s3-proxy.ts';
 import { BUCKET, S3_CREDENTIALS, startSeaweedfs } from './seaweedfs.ts';
 
-const { openObjectStore } = await loadSource('libs/adapter/object-store/src/index.ts');
+const { openObjectStore }: typeof ObjectStores = await loadSource('libs/adapter/object-store/src/index.ts');
 
 const DEFAULT_PREFIX = 'cluster';
 /** With these intervals, uploads, local retention and deletions happen within a second or two. */
@@ -26,7 +26,14 @@ const SHORT_INTERVALS = [
 /** Waits for several rounds of retention and cleanup. A case that expects no deletion has no event to wait for. */
 export const waitForDeletions = () => delay(5_000);
 
-class TestStore {
+/** The object store of a case. */
+export class TestStore {
+  readonly baseUrl: string;
+  readonly endpoint: string | undefined;
+  readonly brokerEndpoint: string | undefined;
+  /** Stops the store and deletes its objects. */
+  readonly stop: () => Promise<void>;
+
   constructor({
     baseUrl,
     endpoint,
@@ -41,7 +48,6 @@ class TestStore {
     this.baseUrl = baseUrl;
     this.endpoint = endpoint;
     this.brokerEndpoint = brokerEndpoint;
-    /** Stops the store and deletes its objects. */
     this.stop = stop;
   }
 
@@ -61,16 +67,17 @@ class TestStore {
 
   /** Milena's `ObjectStore` for a prefix. It bypasses the proxy, unless `endpoint` is that of the proxy. */
   open(prefix = DEFAULT_PREFIX, endpoint = this.endpoint) {
-    return openObjectStore({ url: this.url(prefix), timeoutMs: 30_000, s3: { endpoint } });
+    const s3 = { endpoint, region: undefined, isPathStyle: undefined, ca: undefined };
+    return openObjectStore({ url: this.url(prefix), timeoutMs: 30_000, s3 });
   }
 
   /** Lists the objects of the cluster with `prefix` whose keys begin with `keyPrefix`. */
   async objects(keyPrefix = '', prefix = DEFAULT_PREFIX): Promise<{ key: string; sizeBytes: number }[]> {
     const store = this.open(prefix);
-    const objects = [];
+    const objects: { key: string; sizeBytes: number }[] = [];
     for (let hasMore = true; hasMore;) {
       const page = await store.list(keyPrefix, objects.at(-1)?.key, new AbortController().signal);
-      expect(page.ok, page.error?.message);
+      expect(page.ok, page.ok ? '' : page.error.message);
       objects.push(...page.value.objects);
       ({ hasMore } = page.value);
     }
@@ -78,9 +85,12 @@ class TestStore {
   }
 }
 
+/** A store in SeaweedFS, with its `server` and `proxy`. */
+export type S3Store = Awaited<ReturnType<typeof startS3Store>>;
+
 /** Creates a store in a temporary directory. */
 export function startDirectoryStore() {
-  const directory = mkdtempSync(join(tmpdir(), 'milena-remote-'));
+  const directory = temporaryDirectory('milena-remote');
   const stop = async () => rmSync(directory, { recursive: true, force: true });
   return Object.assign(new TestStore({ baseUrl: pathToFileURL(directory).href, stop }), { directory });
 }

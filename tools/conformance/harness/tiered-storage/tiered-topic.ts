@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { produceLines, readAll } from '../clients/kcat.ts';
 import { milenaJson, type Cluster } from '../cluster.ts';
 import { expect, until } from '../process.ts';
+import type { TestStore } from './test-store.ts';
 
 /** The smallest `segment.bytes`. */
 export const MIB = 1024 * 1024;
@@ -13,7 +14,7 @@ const LINE_BYTES = 1024;
  * Creates a tiered topic with a replica on up to three brokers. By default each replica retains about one segment of 1 MiB.
  */
 export async function createTieredTopic(
-  cluster: any,
+  cluster: Cluster,
   topic: string,
   { partitions = 1, configs = {} }: { partitions?: number; configs?: Record<string, string | number> } = {},
 ) {
@@ -41,21 +42,21 @@ export function untilTiered(cluster: Cluster, topic: string, { bytesMax = MIB, t
 }
 
 /** The bytes of the remote segments of all topics, including those that no manifest refers to. */
-export async function remoteBytes(store) {
+export async function remoteBytes(store: TestStore) {
   const segments = (await store.objects('topics/')).filter(({ key }) => key.endsWith('.log'));
   return segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
 }
 
-const lineOf = (offset) => `${offset}`.padEnd(LINE_BYTES, '.');
+const lineOf = (offset: number) => `${offset}`.padEnd(LINE_BYTES, '.');
 
 /** Appends `count` records of 1 KiB to a topic of one partition that ends at offset `from`. Each names its offset. */
-export function appendNumbered(cluster: Cluster, topic: string, { from, count }) {
+export function appendNumbered(cluster: Cluster, topic: string, { from, count }: { from: number; count: number }) {
   const lines = Array.from({ length: count }, (_, index) => `${lineOf(from + index)}\n`);
   return produceLines(cluster.bootstrap, topic, lines.join(''), { batchRecords: 100, timeoutMs: 30_000 });
 }
 
 /** Checks that a topic which `appendNumbered` wrote has exactly the offsets from `from` up to `end`. */
-export async function expectNumbered(cluster: Cluster, topic: string, { from, end }) {
+export async function expectNumbered(cluster: Cluster, topic: string, { from, end }: { from: number; end: number }) {
   const rows = await readAll(cluster.bootstrap, topic, { timeoutMs: 120_000 });
   const wrong = rows.findIndex(([, offset, value], index) => offset !== from + index || value !== lineOf(offset));
   expect(wrong < 0, `${topic} has offset ${rows[wrong]?.[1]} where ${from + wrong} should be, or a wrong value`);
@@ -63,9 +64,9 @@ export async function expectNumbered(cluster: Cluster, topic: string, { from, en
 }
 
 /** Waits until the controller has committed the upload of a topic of one partition up to at least `endOffset`. */
-export function untilUploaded(cluster, topic: string, endOffset: number) {
+export function untilUploaded(cluster: Cluster, topic: string, endOffset: number) {
   return until(`the upload of ${topic} up to offset ${endOffset}`, 90_000, async () => {
-    const [{ partitions }] = await milenaJson('topic', 'describe', topic, '-b', cluster.bootstrap);
-    return Number(partitions[0].tiering?.remoteEndOffset) >= endOffset;
+    const { partitions } = (await milenaJson('topic', 'describe', topic, '-b', cluster.bootstrap))[0]!;
+    return Number(partitions[0]!.tiering?.remoteEndOffset) >= endOffset;
   });
 }

@@ -3,11 +3,19 @@
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Note } from '../case-context.ts';
 import { startLineProducer } from '../clients/line-producer.ts';
+import type { Cluster } from '../cluster.ts';
 import { python } from '../prerequisites.ts';
 import { expect, run, until } from '../process.ts';
 import { CONSUMER_NAMES, readCommitted } from './read-committed.ts';
+import type { S3Store } from './test-store.ts';
 import { createTieredTopic, localBytes, remoteBytes, untilTiered } from './tiered-topic.ts';
+
+interface Transaction {
+  records: number;
+  outcome: string;
+}
 
 const TOPIC = 'ledger';
 const PARTITIONS = 4;
@@ -20,17 +28,17 @@ const BACK_WITHIN_MS = 90_000;
 const megabytesOf = (bytes: number) => Math.round(bytes / 1e6);
 
 /** Writes transactions until they hold `bytes`, spread over at least `seconds`. Returns them by their number. */
-async function writeTransactions(bootstrap: string, { bytes, seconds }) {
-  const transactions: { records: number; outcome: string }[] = [];
+async function writeTransactions(bootstrap: string, { bytes, seconds }: { bytes: number; seconds: number }) {
+  const transactions: Transaction[] = [];
   const startMs = performance.now();
   let sentBytes = 0;
-  const write = async (id) => {
+  const write = async (id: string) => {
     const args = [bootstrap, TOPIC, id, `${PARTITIONS}`, `${RECORD_BYTES}`];
     const writer = startLineProducer(id, python(), [join(import.meta.dirname, 'transaction_writer.py'), ...args]);
     try {
       while (sentBytes < bytes) {
         const number = transactions.length;
-        const transaction = { records: TRANSACTION_SIZES[number % TRANSACTION_SIZES.length], outcome: 'unknown' };
+        const transaction = { records: TRANSACTION_SIZES[number % TRANSACTION_SIZES.length]!, outcome: 'unknown' };
         const dueMs = startMs + (sentBytes / bytes) * seconds * 1_000;
         transactions.push(transaction);
         sentBytes += transaction.records * RECORD_BYTES;
@@ -47,11 +55,11 @@ async function writeTransactions(bootstrap: string, { bytes, seconds }) {
   return transactions;
 }
 
-async function killBrokers(cluster, isOver) {
+async function killBrokers(cluster: Cluster, isOver: () => boolean) {
   const ids = cluster.ids('broker');
   let kills = 0;
   for (await delay(3_000); !isOver(); await delay(2_000)) {
-    const id = ids[kills++ % ids.length];
+    const id = ids[kills++ % ids.length]!;
     await cluster.kill9('broker', id);
     cluster.restart('broker', id);
     await cluster.inEveryIsr(TOPIC, id, BACK_WITHIN_MS);
@@ -60,7 +68,11 @@ async function killBrokers(cluster, isOver) {
 }
 
 /** Kills the store each time it has grown by `stepBytes`, so that uploads are in flight and also get time to finish. */
-async function killStore(store, { stepBytes, killsMax }, isOver) {
+async function killStore(
+  store: S3Store,
+  { stepBytes, killsMax }: { stepBytes: number; killsMax: number },
+  isOver: () => boolean,
+) {
   let kills = 0;
   for (; kills < killsMax; kills += 1) {
     while (!isOver() && (await remoteBytes(store)) < (kills + 1) * stepBytes) await delay(500);
@@ -75,23 +87,24 @@ async function killStore(store, { stepBytes, killsMax }, isOver) {
  * Reads the topic with one consumer, and checks that the records of each transaction come once, in order, and only if it
  * may have committed. Returns the number of records of each transaction, and the offsets of each partition.
  */
-async function readLedger(name: string, bootstrap: string, transactions) {
+async function readLedger(name: string, bootstrap: string, transactions: readonly Transaction[]) {
   const counts = transactions.map(() => Array.from({ length: PARTITIONS }, () => 0));
-  const offsets = Array.from({ length: PARTITIONS }, () => [] as number[]);
+  const offsets = Array.from({ length: PARTITIONS }, (): number[] => []);
   await readCommitted(name, { bootstrap, topic: TOPIC }, ({ partition, offset, key, valueBytes }) => {
     const [number, index] = key.split(':').map(Number);
     const problem = (text: string) =>
       new Error(`${name} read ${key} at offset ${offset} of partition ${partition}, ${text}`);
-    if (transactions[number].outcome === 'aborted') throw problem('which was aborted');
-    if (index !== partition + PARTITIONS * counts[number][partition]++) throw problem('which is not the next record');
+    if (transactions[number!]!.outcome === 'aborted') throw problem('which was aborted');
+    if (index !== partition + PARTITIONS * counts[number!]![partition]!++)
+      throw problem('which is not the next record');
     if (valueBytes !== RECORD_BYTES) throw problem(`with ${valueBytes} bytes`);
-    offsets[partition].push(offset);
+    offsets[partition]!.push(offset);
   });
   return { counts: counts.map((each) => each.reduce((sum, count) => sum + count)), offsets };
 }
 
 /** Checks with both consumers that the topic has every committed record once. Returns the offsets of each partition. */
-async function verifyComplete(bootstrap: string, transactions) {
+async function verifyComplete(bootstrap: string, transactions: readonly Transaction[]) {
   const reads = await Promise.all(CONSUMER_NAMES.map((name) => readLedger(name, bootstrap, transactions)));
   for (const [at, { counts }] of reads.entries()) {
     for (const [number, { records, outcome }] of transactions.entries()) {
@@ -99,16 +112,16 @@ async function verifyComplete(bootstrap: string, transactions) {
       expect(isRight, `${CONSUMER_NAMES[at]} read ${counts[number]} of ${records} records of transaction ${number}`);
     }
   }
-  expect(`${reads[0].counts}` === `${reads[1].counts}`, 'the consumers disagree on the outcome of a transaction');
-  return reads[0].offsets;
+  expect(`${reads[0]!.counts}` === `${reads[1]!.counts}`, 'the consumers disagree on the outcome of a transaction');
+  return reads[0]!.offsets;
 }
 
 /** Checks with both consumers that each partition has exactly the `expected` offsets. */
-async function verifyOffsets(bootstrap: string, transactions, expected) {
+async function verifyOffsets(bootstrap: string, transactions: readonly Transaction[], expected: readonly number[][]) {
   const verifyWith = async (name: string) => {
     const { offsets } = await readLedger(name, bootstrap, transactions);
     for (const [partition, read] of offsets.entries()) {
-      const wanted = expected[partition];
+      const wanted = expected[partition]!;
       const isEqual = read.length === wanted.length && read.every((offset, at) => offset === wanted[at]);
       expect(
         isEqual,
@@ -136,7 +149,7 @@ function untilStable(bootstrap: string) {
  * committed records below the end offset of each partition.
  */
 export async function transactionsUnderKills(
-  note: (text: string) => void,
+  note: Note,
   {
     cluster,
     store,
@@ -144,7 +157,14 @@ export async function transactionsUnderKills(
     localMegabytes,
     seconds,
     storeKills,
-  }: { cluster: any; store: any; megabytes: number; localMegabytes: number; seconds: number; storeKills: number },
+  }: {
+    cluster: Cluster;
+    store: S3Store;
+    megabytes: number;
+    localMegabytes: number;
+    seconds: number;
+    storeKills: number;
+  },
 ) {
   const { bootstrap } = cluster;
   const bytes = megabytes * 1e6;
@@ -175,9 +195,11 @@ export async function transactionsUnderKills(
   const records = offsets.reduce((sum, { length }) => sum + length, 0);
   note(`librdkafka and Java each read ${records} records in ${Math.round((performance.now() - readStartMs) / 1000)} s`);
 
-  const below = (endOffsets) => offsets.map((all, partition) => all.filter((offset) => offset < endOffsets[partition]));
+  const below = (endOffsets: readonly number[]) =>
+    offsets.map((all, partition) => all.filter((offset) => offset < endOffsets[partition]!));
   return {
     topic: TOPIC,
-    verify: (otherBootstrap, endOffsets) => verifyOffsets(otherBootstrap, transactions, below(endOffsets)),
+    verify: (otherBootstrap: string, endOffsets: readonly number[]) =>
+      verifyOffsets(otherBootstrap, transactions, below(endOffsets)),
   };
 }

@@ -1,11 +1,11 @@
 // Runs `npm run jaeger-demo` as a user does.
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readdirSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, symlinkSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 import { root } from '../cluster.ts';
 import { capture, expect, until, withDetails } from '../process.ts';
 import { reservePort } from '../properties.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 
 /** Whether a process, or with a negative id a process group, exists. */
 function exists(pid: number) {
@@ -29,8 +29,9 @@ async function expectLinkedTrace(banner: string, name: string, names: string[]) 
  * Runs `work({banner, port})` on a demo that has the Jaeger at `binary` on its PATH. Checks the demo's links before
  * that, and afterwards that Ctrl-C leaves nothing behind.
  */
-export async function withDemo(binary: string, work) {
-  const [bin, temporary] = ['bin', 'tmp'].map((name) => mkdtempSync(join(tmpdir(), `milena-${name}-`)));
+export async function withDemo(binary: string, work: (demo: { banner: string; port: string }) => Promise<void>) {
+  const bin = temporaryDirectory('milena-bin');
+  const temporary = temporaryDirectory('milena-tmp');
   symlinkSync(binary, join(bin, basename(binary)));
   const port = `${await reservePort()}`;
   const child = spawn('npm', ['run', '--silent', 'jaeger-demo', '--', '--any-port', '--ui-port', port], {
@@ -41,7 +42,7 @@ export async function withDemo(binary: string, work) {
   });
   const group = -Number(child.pid);
   let output = '';
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (output += chunk));
   try {
     await until('the links', 100_000, () => output.includes('kill -9') || child.exitCode !== null);
     await expectLinkedTrace(output, 'election', ['BeginQuorumEpoch', 'activate']);

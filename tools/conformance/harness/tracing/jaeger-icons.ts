@@ -25,7 +25,7 @@ const ICONS = {
   '.anticon-info, .anticon-warning': `${CIRCLE}M8 4v5M8 11v2`,
 };
 
-function rule([selectors, path]) {
+function rule([selectors, path]: [string, string]) {
   const svg = `<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 16 16'><path d='${path}' fill='none' stroke='black' stroke-width='1.4'/></svg>`;
   // Later releases put an SVG of their own into these elements.
   return `:is(${selectors}):not(:has(svg))::before {

@@ -20,6 +20,13 @@ const unusedListeners = [
   'processor.zipkin-compact.server-host-port',
 ];
 
+/** Which Jaeger to start: see `startJaegerProcess`. */
+export interface JaegerOptions {
+  binary?: string | undefined;
+  image?: string | undefined;
+  staticFiles?: string | undefined;
+}
+
 export interface JaegerProcess {
   /** Its standard error is a pipe. */
   child: ChildProcess;
@@ -48,14 +55,9 @@ export async function startJaegerProcess({
   image,
   staticFiles,
   uiPort,
-}: {
-  binary?: string;
-  image?: string;
-  staticFiles?: string;
-  uiPort: number;
-}): Promise<JaegerProcess> {
+}: JaegerOptions & { uiPort: number }): Promise<JaegerProcess> {
   if (image !== undefined) return startContainer(image, uiPort);
-  const { stdout: help } = await run(binary, ['--help']).catch((error) => {
+  const { stdout: help } = await run(binary, ['--help']).catch((error: Error) => {
     throw new Error(`failed to run Jaeger at ${binary}: ${error.message}`);
   });
   if (help.includes('--query.http-server.host-port')) return startV1({ binary, help, uiPort });
@@ -78,7 +80,7 @@ async function startContainer(image: string, uiPort: number) {
   return { child, otlp, protocol: 'http/protobuf', kill };
 }
 
-async function startV1({ binary, help, uiPort }) {
+async function startV1({ binary, help, uiPort }: { binary: string; help: string; uiPort: number }) {
   const query = await freeAddress();
   const collector = await freeAddress();
   const proxy = await startV1Proxy({ port: uiPort, query, collector });
@@ -97,7 +99,7 @@ async function startV1({ binary, help, uiPort }) {
   return { child, otlp: `127.0.0.1:${uiPort}`, protocol: 'http/json', kill };
 }
 
-function v2Config({ query, otlp, staticFiles }) {
+function v2Config({ query, otlp, staticFiles }: { query: string; otlp: string; staticFiles: string | undefined }) {
   return {
     service: {
       extensions: ['jaeger_storage', 'jaeger_query'],

@@ -8,7 +8,7 @@ import { launchJaeger } from './jaeger.ts';
 const assetNames = /static\/(?:js|css|media)\/[\w~-]+\.[0-9a-f]{8}(?:\.chunk)?\.(?:js|css|svg|png)(?=\.gz)/g;
 
 /** Copies the UI of the Jaeger v1 at `binary`, with the icons that its proxy adds, to the directory `into`. */
-export async function extractJaegerUi(binary: string, into) {
+export async function extractJaegerUi(binary: string, into: string) {
   const names = new Set(readFileSync(binary, 'latin1').match(assetNames));
   const jaeger = await launchJaeger({ binary });
   try {

@@ -1,7 +1,8 @@
 // Screenshots of Jaeger's UI, cropped to their content. The selectors are those of the UI that prerequisites.ts pins.
-import type { Page } from '../admin-api-page/run-section.ts';
+import type { Page, ViewportSize } from 'playwright-core';
 import { withBrowser } from '../browser.ts';
 import { expect, until } from '../process.ts';
+import type { Span, Jaeger } from './jaeger.ts';
 
 /** A small laptop screen. Jaeger gives a quarter of it to the names of the spans. */
 const WIDTH_PX = 1366;
@@ -21,19 +22,19 @@ const CUT_OFF_ROWS = `[...document.querySelectorAll('.span-name')]
   .map((name) => name.textContent)`;
 
 /** Saves the timeline of the trace with these `spans` as the PNG `file`. Fails if the name of a span is cut off. */
-export function screenshotTrace(jaeger, spans, file: string) {
+export function screenshotTrace(jaeger: Jaeger, spans: readonly Span[], file: string) {
   return withBrowser(async (browser) => {
     const page = await browser.newPage();
     // The UI renders only the rows that are in the viewport.
     const height = HEADER_PX + ROW_PX * Math.min(spans.length, ROWS_MAX);
-    await open(page, `${jaeger.url}/trace/${spans[0].traceId}`, { width: WIDTH_PX, height });
+    await open(page, `${jaeger.url}/trace/${spans[0]!.traceId}`, { width: WIDTH_PX, height });
     await element(page, '.span-row');
     const { top } = await element(page, '.TracePageHeader');
-    const bottom = await page.evaluate(
+    const bottom = await page.evaluate<number>(
       `Math.max(...[...document.querySelectorAll('.span-row')].map((row) => row.getBoundingClientRect().bottom))`,
     );
     await save(page, file, { x: 0, y: top, width: WIDTH_PX, height: Math.min(bottom, height) - top });
-    const cutOff = await page.evaluate(CUT_OFF_ROWS);
+    const cutOff = await page.evaluate<string[]>(CUT_OFF_ROWS);
     expect(cutOff.length === 0, `Jaeger cuts off these rows in ${file}: ${cutOff.join(', ')}`);
   });
 }
@@ -45,7 +46,7 @@ export function screenshotTrace(jaeger, spans, file: string) {
 export function firstScreen(traceUrl: string) {
   return withBrowser(async (browser) => {
     const page = await browser.newPage();
-    const urls = [];
+    const urls: string[] = [];
     page.on('request', (request) => urls.push(request.url()));
     await open(page, traceUrl, { width: WIDTH_PX, height: HEIGHT_PX });
     await element(page, '.span-row');
@@ -57,7 +58,7 @@ export function firstScreen(traceUrl: string) {
   });
 }
 
-async function open(page: Page, url: string, size) {
+async function open(page: Page, url: string, size: ViewportSize) {
   await page.setViewportSize(size);
   await page.goto(url, { waitUntil: 'domcontentloaded' });
   await element(page, '#jaeger-ui-root *');
@@ -67,10 +68,10 @@ async function open(page: Page, url: string, size) {
 /** Waits for an element, and returns its bounding rectangle. */
 function element(page: Page, selector: string) {
   const rectangle = `document.querySelector('${selector}')?.getBoundingClientRect().toJSON()`;
-  return until(`${selector} in Jaeger's UI`, 60_000, () => page.evaluate(rectangle));
+  return until(`${selector} in Jaeger's UI`, 60_000, () => page.evaluate<{ top: number } | undefined>(rectangle));
 }
 
-async function save(page: Page, file: string, clip) {
+async function save(page: Page, file: string, clip: ViewportSize & { x: number; y: number }) {
   await page.evaluate('new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))');
   await page.screenshot({ path: file, clip });
 }

@@ -1,6 +1,6 @@
 import { violatedRules } from './trace-rules.ts';
 
-const span = (id: string, parent, operation: string, tags = {}) => ({
+const span = (id: string, parent: string | undefined, operation: string, tags = {}) => ({
   id,
   parent,
   service: 'controller-101',

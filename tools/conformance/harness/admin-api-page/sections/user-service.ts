@@ -1,7 +1,9 @@
+import type { AdminResponse } from '../../clients/admin-messages.ts';
 import { milenaJson } from '../../cluster.ts';
 import { expect } from '../../process.ts';
+import type { AfterHooks } from '../run-section.ts';
 
-export const after = {
+export const after: AfterHooks = {
   async SetUserPassword({ cluster }) {
     expect(!Buffer.concat(cluster.errors).includes('correct-horse-battery'), 'a node logged the password');
     const users = await milenaJson('user', 'list', '--bootstrap-server', cluster.bootstrap);
@@ -11,11 +13,12 @@ export const after = {
     );
   },
   async GetCaller({ cluster }) {
-    const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
+    const gateway = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
     const caller = await milenaJson('whoami', '--admin-server', gateway);
     expect(caller.principal === 'User:ANONYMOUS' && caller.superUser, `milena whoami: ${JSON.stringify(caller)}`);
   },
   ExplainAccess(_page, stdout) {
-    expect(JSON.parse(stdout).decision.cause === 'CAUSE_NO_MATCHING_ACL', `ExplainAccess: ${stdout}`);
+    const { decision }: AdminResponse<'UserService/ExplainAccess'> = JSON.parse(stdout);
+    expect(decision!.cause === 'CAUSE_NO_MATCHING_ACL', `ExplainAccess: ${stdout}`);
   },
 };

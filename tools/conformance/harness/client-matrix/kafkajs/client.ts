@@ -1,6 +1,7 @@
 // Wrapper for kafkajs. It consumes only in groups, so every read uses a new group.
 import { randomUUID } from 'node:crypto';
-import kafkajs from 'kafkajs';
+import kafkajs, { type Consumer, type Producer, type ProducerConfig } from 'kafkajs';
+import type { Codec, ActionOptions } from '../actions.ts';
 import { Missing } from '../conversation.ts';
 import { serve, startReading } from '../serve.ts';
 import { kafkajsSecurity } from '../../secured/client-security.ts';
@@ -8,32 +9,35 @@ import { kafkajsSecurity } from '../../secured/client-security.ts';
 const { CompressionTypes, ConfigResourceTypes, Kafka, logLevel } = kafkajs;
 const kafka = new Kafka({
   ...kafkajsSecurity(),
-  brokers: process.argv[2].split(','),
+  brokers: process.argv[2]!.split(','),
   logLevel: logLevel.ERROR,
   retry: { initialRetryTime: 100, maxRetryTime: 1_000, retries: 60 },
 });
-const compressions = { none: CompressionTypes.None, gzip: CompressionTypes.GZIP };
+const compressions: Partial<Record<Codec, kafkajs.CompressionTypes>> = {
+  none: CompressionTypes.None,
+  gzip: CompressionTypes.GZIP,
+};
 const admin = kafka.admin();
 await admin.connect();
 
-const producers = new Map();
+const producers = new Map<string, Producer>();
 
-async function producer(name: string, options) {
+async function producer(name: string, options: ProducerConfig) {
   if (!producers.has(name)) {
     const made = kafka.producer({ maxInFlightRequests: 1, ...options });
     await made.connect();
     producers.set(name, made);
   }
-  return producers.get(name);
+  return producers.get(name)!;
 }
 
 /**
  * Every record gets a key. A keyless record may be retried on another partition, where the next record then reuses a
  * sequence number, is acknowledged as a duplicate and is lost.
  */
-const messagesOf = (values) => values.map((value) => ({ key: value.slice(0, 64), value }));
+const messagesOf = (values: readonly string[]) => values.map((value) => ({ key: value.slice(0, 64), value }));
 
-async function read({ topic, committed = false, timestamp }) {
+async function read({ topic, committed = false, timestamp }: ActionOptions<'read'> & { timestamp?: number }) {
   const starts = timestamp === undefined ? [] : await admin.fetchTopicOffsetsByTimestamp(topic, timestamp);
   const ends = await admin.fetchTopicOffsets(topic);
   const reading = startReading(new Map(ends.map(({ partition, high }) => [partition, Number(high)])));
@@ -49,12 +53,18 @@ async function read({ topic, committed = false, timestamp }) {
   return values;
 }
 
-const members = new Map();
+interface Member {
+  consumer: Consumer;
+  partitions: number;
+  values: string[];
+}
 
-async function join({ member, group, topic, protocol }) {
+const members = new Map<string, Member>();
+
+async function join({ member, group, topic, protocol }: ActionOptions<'join'>) {
   if (protocol !== 'classic') throw new Missing('it speaks the classic group protocol only');
   const consumer = kafka.consumer({ groupId: group, heartbeatInterval: 500, maxWaitTimeInMs: 100 });
-  const state = { consumer, partitions: 0, values: [] as string[] };
+  const state: Member = { consumer, partitions: 0, values: [] };
   members.set(member, state);
   consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => {
     state.partitions = payload.memberAssignment[topic]?.length ?? 0;
@@ -67,7 +77,7 @@ async function join({ member, group, topic, protocol }) {
   });
 }
 
-async function transact({ id, topic, values, commit, group, offset }) {
+async function transact({ id, topic, values, commit, group, offset }: ActionOptions<'transact'>) {
   const settings = { transactionalId: id, idempotent: true };
   const transaction = await (await producer(`transactional ${id}`, settings)).transaction();
   await transaction.send({ topic, messages: messagesOf(values) });
@@ -90,19 +100,19 @@ await serve({
   readSince: read,
   join,
   async member({ member }) {
-    const { partitions, values } = members.get(member);
+    const { partitions, values } = members.get(member)!;
     return { partitions, values };
   },
-  leave: ({ member }) => members.get(member).consumer.disconnect(),
+  leave: ({ member }) => members.get(member)!.consumer.disconnect(),
   transact,
   async committed({ group, topic }) {
-    const [{ partitions }] = await admin.fetchOffsets({ groupId: group, topics: [topic] });
+    const { partitions } = (await admin.fetchOffsets({ groupId: group, topics: [topic] }))[0]!;
     return Number(partitions.find(({ partition }) => partition === 0)?.offset);
   },
   async config({ topic, key }) {
     const resources = [{ type: ConfigResourceTypes.TOPIC, name: topic }];
     const described = await admin.describeConfigs({ resources, includeSynonyms: false });
-    return described.resources[0].configEntries.find(({ configName }) => configName === key)?.configValue;
+    return described.resources[0]!.configEntries.find(({ configName }) => configName === key)?.configValue;
   },
   setConfig: ({ topic, key, value }) =>
     admin.alterConfigs({

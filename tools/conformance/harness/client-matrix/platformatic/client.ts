@@ -10,32 +10,44 @@ import {
   Producer,
   stringDeserializers,
   stringSerializers,
+  type ConsumerOptions,
+  type ProducerOptions,
+  type Message,
 } from '@platformatic/kafka';
+import type { GroupProtocol, ActionOptions } from '../actions.ts';
 import { serve, startReading } from '../serve.ts';
 import { platformaticSecurity } from '../../secured/client-security.ts';
 
 const address = {
   ...platformaticSecurity(),
   clientId: 'platformatic',
-  bootstrapBrokers: process.argv[2].split(','),
+  bootstrapBrokers: process.argv[2]!.split(','),
   retries: 60,
   retryDelay: 200,
   timeout: 10_000,
 };
 const admin = new Admin(address);
-const producers = new Map();
+type TextProducer = Producer<string, string, string, string>;
+type TextConsumer = Consumer<string, string, string, string>;
 
-function producer(options) {
+const producers = new Map<string, TextProducer>();
+
+function producer(
+  options: Pick<ProducerOptions<string, string, string, string>, 'idempotent' | 'compression' | 'transactionalId'>,
+) {
   const key = JSON.stringify(options);
   if (!producers.has(key)) producers.set(key, new Producer({ ...address, serializers: stringSerializers, ...options }));
-  return producers.get(key);
+  return producers.get(key)!;
 }
 
-const consumer = (options) =>
-  new Consumer({ ...address, deserializers: stringDeserializers, maxWaitTime: 100, ...options });
-const messagesOf = (topic: string, values) => values.map((value) => ({ topic, value }));
+const consumer = (
+  options: Pick<ConsumerOptions<string, string, string, string>, 'groupId' | 'isolationLevel' | 'autocommit'> & {
+    groupProtocol?: GroupProtocol;
+  },
+): TextConsumer => new Consumer({ ...address, deserializers: stringDeserializers, maxWaitTime: 100, ...options });
+const messagesOf = (topic: string, values: readonly string[]) => values.map((value) => ({ topic, value }));
 
-async function read({ topic, committed = false, timestamp }) {
+async function read({ topic, committed = false, timestamp }: ActionOptions<'read'> & { timestamp?: number }) {
   const { READ_COMMITTED, READ_UNCOMMITTED } = FetchIsolationLevels;
   const reader = consumer({ groupId: randomUUID(), isolationLevel: committed ? READ_COMMITTED : READ_UNCOMMITTED });
   const offsetsAt = async (time: number) =>
@@ -52,12 +64,18 @@ async function read({ topic, committed = false, timestamp }) {
   return values;
 }
 
-const members = new Map();
+interface Member {
+  reader: TextConsumer;
+  values: string[];
+  reading?: Promise<void>;
+}
 
-async function join({ member, group, topic, protocol }) {
+const members = new Map<string, Member>();
+
+async function join({ member, group, topic, protocol }: ActionOptions<'join'>) {
   const timing = protocol === 'classic' ? { heartbeatInterval: 500 } : {};
   const reader = consumer({ groupId: group, groupProtocol: protocol, autocommit: false, ...timing });
-  const state = { reader, values: [] as unknown[] };
+  const state: Member = { reader, values: [] };
   members.set(member, state);
   const stream = await reader.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' });
   state.reading = (async () => {
@@ -71,19 +89,20 @@ async function join({ member, group, topic, protocol }) {
 /**
  * The client commits transactional offsets by consumed message, so this builds a stand-in for the one before `offset`.
  */
-async function messageBefore(offset, { group, topic }) {
+async function messageBefore(offset: number, { group, topic }: ActionOptions<'committed'>) {
   const reader = consumer({ groupId: group });
   const coordinatorId = await reader.findGroupCoordinator();
   const metadata = { consumer: { groupId: group, generationId: -1, memberId: '', coordinatorId } };
   return { reader, message: { topic, partition: 0, offset: BigInt(offset) - 1n, metadata } };
 }
 
-async function transact({ id, topic, values, commit, group, offset }) {
+async function transact({ id, topic, values, commit, group, offset }: ActionOptions<'transact'>) {
   const transaction = await producer({ transactionalId: id, idempotent: true }).beginTransaction();
   await transaction.send({ messages: messagesOf(topic, values) });
   const { reader, message } = await messageBefore(offset, { group, topic });
   await transaction.addConsumer(reader);
-  await transaction.addOffset(message);
+  // The client's type asks for a whole message, but `addOffset` reads only the fields of the stand-in.
+  await transaction.addOffset(message as Partial<Message> as Message);
   await (commit ? transaction.commit() : transaction.abort());
   await reader.close(true);
 }
@@ -100,22 +119,22 @@ await serve({
   readSince: read,
   join,
   async member({ member }) {
-    const { reader, values } = members.get(member);
+    const { reader, values } = members.get(member)!;
     return { partitions: reader.assignments?.[0]?.partitions.length ?? 0, values };
   },
   async leave({ member }) {
-    const { reader, reading } = members.get(member);
+    const { reader, reading } = members.get(member)!;
     await reader.close(true);
     await reading;
   },
   transact,
-  async committed({ group, topic }) {
-    const [{ topics }] = await admin.listConsumerGroupOffsets({ groups: [group] });
+  async committed({ group, topic }: ActionOptions<'committed'>) {
+    const { topics } = (await admin.listConsumerGroupOffsets({ groups: [group] }))[0]!;
     const partitions = topics.find(({ name }) => name === topic)?.partitions ?? [];
     return Number(partitions.find(({ partitionIndex }) => partitionIndex === 0)?.committedOffset ?? -1);
   },
   async config({ topic, key }) {
-    const [{ configs }] = await admin.describeConfigs({ resources: [topicResource(topic)] });
+    const { configs } = (await admin.describeConfigs({ resources: [topicResource(topic)] }))[0]!;
     return configs.find(({ name }) => name === key)?.value;
   },
   setConfig: ({ topic, key, value }) =>

@@ -20,22 +20,50 @@ export class Input {
   }
 }
 
-const number = (size: number, write: string, read: string) => ({
+/** A type of field. `Written` is wider than `Value` where a caller may pass a more convenient form. */
+export interface Field<Value, Written = unknown> {
+  write(value: Written): Buffer;
+  read(input: Input): Value;
+}
+
+/** The fields of a record whose values are `Shape`. */
+export type Fields<Shape> = { [Name in keyof Shape]: Field<Shape[Name]> };
+
+const number = <Value>(
+  size: number,
+  write: (to: Buffer, value: Value) => number,
+  read: (from: Buffer) => Value,
+): Field<Value, Value> => ({
   write(value) {
     const bytes = Buffer.allocUnsafe(size);
-    bytes[write](value);
+    write(bytes, value);
     return bytes;
   },
-  read: (input: Input) => input.take(size)[read](),
+  read: (input) => read(input.take(size)),
 });
 
-export const int = number(4, 'writeInt32BE', 'readInt32BE');
-const bigInt = number(8, 'writeBigInt64BE', 'readBigInt64BE');
-export const long = { write: (value) => bigInt.write(BigInt(value)), read: bigInt.read };
-export const flag = number(1, 'writeUInt8', 'readUInt8');
+export const int = number<number>(
+  4,
+  (to, value) => to.writeInt32BE(value),
+  (from) => from.readInt32BE(),
+);
+const bigInt = number<bigint>(
+  8,
+  (to, value) => to.writeBigInt64BE(value),
+  (from) => from.readBigInt64BE(),
+);
+export const long: Field<bigint, bigint | number> = {
+  write: (value) => bigInt.write(BigInt(value)),
+  read: bigInt.read,
+};
+export const flag = number<number>(
+  1,
+  (to, value) => to.writeUInt8(value),
+  (from) => from.readUInt8(),
+);
 
 /** A length-prefixed byte array; null has the length -1. */
-export const bytes = {
+export const bytes: Field<Buffer | null, Buffer | string | null> = {
   write: (value) =>
     value === null ? int.write(-1) : Buffer.concat([int.write(Buffer.byteLength(value)), Buffer.from(value)]),
   read(input) {
@@ -44,9 +72,12 @@ export const bytes = {
   },
 };
 
-export const text = { write: bytes.write, read: (input) => bytes.read(input)?.toString() ?? null };
+export const text: Field<string | null, string | null> = {
+  write: bytes.write,
+  read: (input) => bytes.read(input)?.toString() ?? null,
+};
 
-export const list = (each) => ({
+export const list = <Item>(each: Field<Item>): Field<Item[] | null, readonly unknown[] | null> => ({
   write: (items) =>
     items === null ? int.write(-1) : Buffer.concat([int.write(items.length), ...items.map(each.write)]),
   read(input) {
@@ -56,11 +87,13 @@ export const list = (each) => ({
 });
 
 /** A record of named fields in order. Writing a value with an unknown field throws. */
-export const record = (fields) => ({
+export const record = <Shape>(fields: Fields<Shape>): Field<Shape, Readonly<Record<string, unknown>>> => ({
   write(value) {
     const unknown = Object.keys(value).filter((name) => !(name in fields));
     if (unknown.length > 0) throw new Error(`no such field: ${unknown}`);
-    return Buffer.concat(Object.entries(fields).map(([name, type]) => type.write(value[name])));
+    return Buffer.concat(Object.entries<Field<unknown>>(fields).map(([name, type]) => type.write(value[name])));
   },
-  read: (input: Input) => Object.fromEntries(Object.entries(fields).map(([name, type]) => [name, type.read(input)])),
+  // The type of `Object.fromEntries` cannot express that each name retains the type of its field.
+  read: (input) =>
+    Object.fromEntries(Object.entries<Field<unknown>>(fields).map(([name, type]) => [name, type.read(input)])) as Shape,
 });

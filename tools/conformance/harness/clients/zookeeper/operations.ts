@@ -1,5 +1,5 @@
 // The ZooKeeper operations, each as `[opcode, request fields, response fields]`.
-import { bytes, flag, int, list, long, record, text, type Input } from './fields.ts';
+import { bytes, flag, int, list, long, record, text, type Input, type Field, type Fields } from './fields.ts';
 
 const texts = list(text);
 const acl = list(record({ permissions: int, scheme: text, id: text }));
@@ -22,7 +22,31 @@ const reading = { path: text, watch: flag };
 const versioned = { path: text, version: int };
 const watches = { zxid: long, data: texts, exist: texts, child: texts };
 
-const single = {
+/** The fields of the response to any operation. Each operation has only some of them. */
+export interface ResponseBody {
+  path?: string | null;
+  stat?: ReturnType<typeof stat.read>;
+  data?: Buffer | null;
+  acl?: ReturnType<typeof acl.read>;
+  children?: (string | null)[] | null;
+  token?: Buffer | null;
+  total?: number;
+  error?: number;
+  identities?: { scheme: string | null; user: string | null }[] | null;
+  steps?: StepResponse[];
+}
+
+/** The response to one operation of a multi, or its `error`. */
+export interface StepResponse extends ResponseBody {
+  step?: string;
+}
+
+/** The fields of a request, by their names in this file. */
+export type RequestBody = Readonly<Record<string, unknown>>;
+
+type Operation = [opcode: number, request: Record<string, Field<unknown>>, response: Fields<ResponseBody>];
+
+const single: Record<string, Operation> = {
   create: [1, creation, { path: text }],
   delete: [2, versioned, {}],
   exists: [3, reading, { stat }],
@@ -57,39 +81,43 @@ const single = {
 const stepHeader = record({ type: int, done: flag, error: int });
 const lastStep = { type: -1, done: 1, error: -1 };
 const failedStep = -1;
-const nameOf = (type) => Object.keys(single).find((name) => single[name][0] === type);
+const nameOf = (type: number) => Object.keys(single).find((name) => single[name]![0] === type)!;
 
 /**
  * The operations of a multi: `[name, body]` in the request; `{ step: name, ...response }` or an error in the response.
  */
-const steps = {
+const steps: Field<StepResponse[], readonly (readonly [string, RequestBody])[]> = {
   write: (wanted) =>
     Buffer.concat([
       ...wanted.flatMap(([name, body]) => [
-        stepHeader.write({ type: single[name][0], done: 0, error: -1 }),
+        stepHeader.write({ type: single[name]![0], done: 0, error: -1 }),
         writeBody(name, body),
       ]),
       stepHeader.write(lastStep),
     ]),
   read(input) {
-    const results = [];
+    const results: StepResponse[] = [];
     for (;;) {
       const { type, done } = stepHeader.read(input);
       if (done === 1) return results;
       if (type === failedStep) results.push({ error: int.read(input) });
-      else results.push({ step: nameOf(type), ...record(single[nameOf(type)][2]).read(input) });
+      else results.push({ step: nameOf(type), ...record<ResponseBody>(single[nameOf(type)]![2]).read(input) });
     }
   },
 };
 
-const operations = { ...single, multi: [14, { steps }, { steps }], multiRead: [22, { steps }, { steps }] };
-const ownXids = { ping: -2, auth: -4, setWatches: -8, setWatches2: -8 };
+const operations: Record<string, Operation> = {
+  ...single,
+  multi: [14, { steps }, { steps }],
+  multiRead: [22, { steps }, { steps }],
+};
+const ownXids: Record<string, number> = { ping: -2, auth: -4, setWatches: -8, setWatches2: -8 };
 const anyone = [{ permissions: 31, scheme: 'world', id: 'anyone' }];
 /** Default values of request fields. */
 const usual = { data: 'x', acl: anyone, flags: 0, version: -1, watch: 0, type: 0, zxid: 0 };
 
-function writeBody(name: string, body) {
-  const fields = operations[name][1];
+function writeBody(name: string, body: RequestBody) {
+  const fields = operations[name]![1];
   const output = Object.entries(usual).filter(([field]) => field in fields);
   return record(fields).write({ ...Object.fromEntries(output), ...body });
 }
@@ -97,11 +125,11 @@ function writeBody(name: string, body) {
 const requestHeader = record({ xid: int, type: int });
 
 /** A request's bytes without their length. */
-export const writeRequest = (name: string, body, xid: number) =>
-  Buffer.concat([requestHeader.write({ xid, type: operations[name][0] }), writeBody(name, body)]);
+export const writeRequest = (name: string, body: RequestBody, xid: number) =>
+  Buffer.concat([requestHeader.write({ xid, type: operations[name]![0] }), writeBody(name, body)]);
 
 /** The fixed xid of an operation; undefined if it uses the session's counter. */
 export const ownXid = (name: string) => ownXids[name];
 
 /** Reads the body of a successful response. */
-export const readResponse = (name: string, input: Input) => record(operations[name][2]).read(input);
+export const readResponse = (name: string, input: Input) => record<ResponseBody>(operations[name]![2]).read(input);

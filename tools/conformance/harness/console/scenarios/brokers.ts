@@ -8,7 +8,7 @@ const THROTTLE = 'replica.reassignment.max.bytes.per.second';
 export async function run(scenario: Scenario) {
   const { admin, cluster } = scenario;
   // The decommission and the balance need a cluster without other topics. A restarted registry creates its topic again.
-  const [registry] = cluster.ids('registry');
+  const registry = cluster.ids('registry')[0]!;
   await cluster.kill9('registry', registry);
   await admin('TopicService/DeleteTopic', { name: 'topics/_schemas' });
   const assignments = [0, 1, 2].map(() => ({ replicaIds: [1] }));
@@ -54,7 +54,7 @@ async function decommission({ page, check, openDialog, submitDialog, admin }: Sc
   await openDialog('Recommission');
   await submitDialog();
   const { broker } = await admin('BrokerService/GetBroker', { name: 'brokers/1' });
-  expect(broker.mode === 'MODE_NORMAL', `broker 1 is in ${broker.mode} after the recommission`);
+  expect(broker!.mode === 'MODE_NORMAL', `broker 1 is in ${broker!.mode} after the recommission`);
 }
 
 async function balance({ page, visit, check, openDialog, submitDialog, admin }: Scenario) {
@@ -74,7 +74,7 @@ async function balance({ page, visit, check, openDialog, submitDialog, admin }: 
   await page.getByText('Completed', { exact: true }).waitFor();
   await page.getByText('The cluster is balanced.').waitFor();
   const { balance: done } = await admin('BalanceService/GetBalance');
-  const isAsRequested = done.completedMoveCount === 2 && done.throttleBytesPerSecond === `${50 * 2 ** 20}`;
+  const isAsRequested = done!.completedMoveCount === 2 && done!.throttleBytesPerSecond === `${50 * 2 ** 20}`;
   expect(isAsRequested, `the balance is ${JSON.stringify(done)}`);
 }
 
@@ -87,7 +87,7 @@ async function maintenance({ page, visit, check, openDialog, submitDialog, admin
   await openDialog('End maintenance');
   await submitDialog();
   const { broker } = await admin('BrokerService/GetBroker', { name: 'brokers/2' });
-  expect(broker.mode === 'MODE_NORMAL', `broker 2 is in ${broker.mode} after the maintenance`);
+  expect(broker!.mode === 'MODE_NORMAL', `broker 2 is in ${broker!.mode} after the maintenance`);
   await visit('/brokers');
   const dialog = await openDialog('Elect preferred leaders');
   await dialog.getByRole('button', { name: 'Elect', exact: true }).click();

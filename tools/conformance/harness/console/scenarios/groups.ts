@@ -2,6 +2,7 @@
 import { startMember } from '../../clients/group-member.ts';
 import { produceLines } from '../../clients/kcat.ts';
 import { expect, until } from '../../process.ts';
+import type { HttpAdminCall } from '../admin-calls.ts';
 import type { Scenario } from '../run-scenarios.ts';
 import { tableRow } from '../table-row.ts';
 
@@ -80,5 +81,5 @@ async function deleteGroup({ page, check, openDialog, submitDialog, withFailedRe
   expect(!groups.some((each) => each.name === name), 'the group still exists');
 }
 
-const committed = async (admin) =>
-  (await admin('GroupService/ListGroupOffsets', { parent: name })).offsets[0].committedOffset;
+const committed = async (admin: HttpAdminCall) =>
+  (await admin('GroupService/ListGroupOffsets', { parent: name })).offsets[0]!.committedOffset;

@@ -24,8 +24,8 @@ export async function run({ page, visit, check, openDialog, submitDialog, admin,
   await dialog.getByRole('combobox').selectOption('error');
   await submitDialog();
   const { node } = await admin('NodeService/GetNode', { name: `nodes/${controller}` });
-  expect(node.logLevel === 'error', `the log level is ${node.logLevel}`);
-  await admin('NodeService/SetLogLevel', { name: node.name, logLevel: 'info' });
+  expect(node!.logLevel === 'error', `the log level is ${node!.logLevel}`);
+  await admin('NodeService/SetLogLevel', { name: node!.name, logLevel: 'info' });
 
   await admin('BrokerService/StartBrokerMaintenance', { name: 'brokers/3' });
   const health = page.getByRole('region', { name: 'Health' });

@@ -6,11 +6,11 @@ import type { Scenario } from '../run-scenarios.ts';
 export async function run({ page, visit, check, withFailedRequests, admin, cluster }: Scenario) {
   const voters = page.getByRole('list', { name: 'Voters' }).getByRole('listitem');
   const events = page.getByRole('list', { name: 'Events' }).getByRole('listitem');
-  const voter = (id, state: string) => voters.filter({ hasText: `Controller ${id}${state}` });
-  const quorum = async () => (await admin('QuorumService/GetQuorum')).quorum;
+  const voter = (id: number | undefined, state: string) => voters.filter({ hasText: `Controller ${id}${state}` });
+  const quorum = async () => (await admin('QuorumService/GetQuorum')).quorum!;
   const expectTraceLink = async (event: Locator) => {
     const href = await event.getByRole('link', { name: /^Trace/ }).getAttribute('href');
-    expect(/^http:\/\/jaeger\.example\/trace\/[\da-f]{32}$/.test(href), `the trace link is ${href}`);
+    expect(/^http:\/\/jaeger\.example\/trace\/[\da-f]{32}$/.test(href!), `the trace link is ${href}`);
   };
 
   await admin('TopicService/CreateTopic', {
@@ -22,7 +22,7 @@ export async function run({ page, visit, check, withFailedRequests, admin, clust
   await page.getByRole('list', { name: 'Observers' }).getByText('Broker 1').waitFor();
 
   await withFailedRequests(async () => {
-    await cluster.kill9('controller', old.leaderId);
+    await cluster.kill9('controller', old.leaderId!);
     await voter(old.leaderId, 'Down').waitFor();
     await voters.getByText('Leader', { exact: true }).waitFor();
     const { leaderId, leaderEpoch } = await quorum();
@@ -32,11 +32,11 @@ export async function run({ page, visit, check, withFailedRequests, admin, clust
     });
     await expectTraceLink(election);
     await check();
-    cluster.restart('controller', old.leaderId);
-    await cluster.isReady('controller', old.leaderId, 60_000);
+    cluster.restart('controller', old.leaderId!);
+    await cluster.isReady('controller', old.leaderId!, 60_000);
     await voter(old.leaderId, 'Following').waitFor();
 
-    const broker = cluster.ids('broker').at(-1);
+    const broker = cluster.ids('broker').at(-1)!;
     await cluster.kill9('broker', broker);
     await expectTraceLink(events.filter({ hasText: `Broker ${broker} was fenced.` }).first());
     await page.getByLabel('Events', { exact: true }).and(page.locator('select')).selectOption('isr');

@@ -1,5 +1,5 @@
 // The record browser at its limits: many partitions, paging in both directions, a large record, an offline partition.
-import type { Page } from '../../admin-api-page/run-section.ts';
+import type { Page } from 'playwright-core';
 import { milena } from '../../cluster.ts';
 import { expect, run as runCommand, until } from '../../process.ts';
 import type { Scenario } from '../run-scenarios.ts';
@@ -40,7 +40,7 @@ async function pageBothWays({ page, visit, check, admin }: Scenario) {
   const records = values(PAGED_RECORDS).map((value, index) => ({
     partitionIndex: index % 3,
     value,
-    time: new Date(startMs + index),
+    time: new Date(startMs + index).toISOString(),
   }));
   await admin('RecordService/ProduceRecords', { parent: name, records });
   const newestFirst = values(PAGED_RECORDS).toReversed();
@@ -101,19 +101,19 @@ async function offlinePartition({ page, visit, admin, cluster }: Scenario) {
   const parent = 'topics/records-paged';
   const leaderIds = async () =>
     (await admin('TopicService/ListPartitions', { parent })).partitions.map((each) => each.leaderId);
-  const leaderId = (await leaderIds())[1];
+  const leaderId = (await leaderIds())[1]!;
   await cluster.kill9('broker', leaderId);
   await until('partition 1 to go offline', 60_000, async () => (await leaderIds())[1] === undefined);
   for (const [query, status] of [
     ['', '368 records, newest first.'],
     ['?from=oldest', '368 records, by partition and offset.'],
     ['?q=value-54', 'The search is incomplete.'],
-  ]) {
+  ] as const) {
     await visit(`/${parent}${query}`);
     await page.getByText(status).waitFor();
     await page.getByText('No leader is available for 1 partition: 1.').waitFor();
   }
-  const gateway = cluster.listener('gateway', cluster.ids('gateway')[0], 'GRPC');
+  const gateway = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
   const search = [milena, 'topic', 'search', 'records-paged', 'value-549', '--admin-server', gateway];
   const { code, stdout, stderr } = await runCommand(process.execPath, search, { anyExit: true });
   expect(
@@ -121,6 +121,6 @@ async function offlinePartition({ page, visit, admin, cluster }: Scenario) {
     `${code}: ${stdout}${stderr}`,
   );
   await page.goto('about:blank');
-  await cluster.restart('broker', leaderId);
+  cluster.restart('broker', leaderId);
   await until('partition 1 to get a leader', 60_000, async () => (await leaderIds())[1] === leaderId);
 }

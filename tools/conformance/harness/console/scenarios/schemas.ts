@@ -63,7 +63,7 @@ async function evolve({ page, check, openDialog, submitDialog }: Scenario) {
 }
 
 async function configure({ page, check, openDialog, submitDialog, admin }: Scenario) {
-  const configOf = async () => (await admin('SchemaService/GetSubjectConfig', { name: `subjects/${SUBJECT}` })).config;
+  const configOf = async () => (await admin('SchemaService/GetSubjectConfig', { name: `subjects/${SUBJECT}` })).config!;
   await (await openDialog('Set compatibility')).getByRole('combobox').selectOption('FULL');
   await check();
   await submitDialog();
@@ -117,7 +117,7 @@ async function listMany({ page, visit, cluster }: Scenario) {
 }
 
 async function stopRegistry({ page, visit, withFailedRequests, cluster }: Scenario) {
-  const [id] = cluster.ids('registry');
+  const id = cluster.ids('registry')[0]!;
   await withFailedRequests(async () => {
     await cluster.kill9('registry', id);
     await visit('/schemas');

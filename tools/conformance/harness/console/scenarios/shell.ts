@@ -8,7 +8,7 @@ export async function run({ page, visit, check }: Scenario) {
 
   await page.getByLabel('Theme').selectOption('dark');
   await visit('/');
-  const scheme = await page.evaluate('getComputedStyle(document.documentElement).colorScheme');
+  const scheme = await page.evaluate<string>('getComputedStyle(document.documentElement).colorScheme');
   expect(scheme === 'dark', `the theme is ${scheme} after a reload`);
 
   for (const link of await page.getByRole('navigation', { name: 'Main' }).getByRole('link').all()) {

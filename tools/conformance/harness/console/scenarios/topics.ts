@@ -45,7 +45,7 @@ async function listTopics({ page, visit, withFailedRequests }: Scenario) {
 }
 
 /** Fills the fields of the form, by label, and produces the record to partition 0. */
-async function produce({ page, openDialog }: Scenario, fields) {
+async function produce({ page, openDialog }: Scenario, fields: Record<string, string>) {
   const dialog = await openDialog('Produce');
   for (const [label, text] of Object.entries({ ...fields, Partition: '0' }))
     await dialog.getByLabel(label, { exact: true }).fill(text);
@@ -95,7 +95,8 @@ async function tailAndExport(scenario: Scenario) {
     return readFile(await download.path(), 'utf8');
   };
   const lines = (await exported('Export JSON lines')).trim().split('\n');
-  expect(lines.map((line) => JSON.parse(line).value).join() === 'while stopped,=1+1', `exported ${lines}`);
+  const parse = (line: string): { value: string } => JSON.parse(line);
+  expect(lines.map((line) => parse(line).value).join() === 'while stopped,=1+1', `exported ${lines}`);
   const csv = await exported('Export CSV');
   expect(csv.includes(`,"'=1+1",`), `the formula is not escaped in ${csv}`);
 }
@@ -106,12 +107,12 @@ async function tailBurst({ page, cluster }: Scenario) {
   await runCommand('kcat', ['-P', '-b', cluster.bootstrap, '-t', TOPIC, '-p', '0'], {
     input: lines.join('\n'),
   });
-  await page.getByRole('gridcell', { name: lines[BURST - 1] }).waitFor();
+  await page.getByRole('gridcell', { name: lines[BURST - 1]! }).waitFor();
   const shown = (await page.locator('main').innerText()).replaceAll(',', '');
   const [received, skipped] = [/(\d+) records received/, /skipped (\d+)/].map((each) =>
     Number(each.exec(shown)?.[1] ?? 0),
   );
-  expect(received + skipped === BURST + 2, `the tail received ${received} records and skipped ${skipped}`);
+  expect(received! + skipped! === BURST + 2, `the tail received ${received} records and skipped ${skipped}`);
 }
 
 async function changeTopic({ page, visit, admin, cluster, check, openDialog, submitDialog }: Scenario) {

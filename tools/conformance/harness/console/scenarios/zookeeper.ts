@@ -9,7 +9,7 @@ const EPHEMERAL = 1;
 
 export async function run(scenario: Scenario) {
   const { cluster } = scenario;
-  const session = new ZookeeperSession(cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER'));
+  const session = new ZookeeperSession(cluster.listener('zookeeper', cluster.ids('zookeeper')[0]!, 'ZOOKEEPER'));
   await session.begin();
   const pings = setInterval(() => void session.request('ping'), 2_000);
   const acl = [{ permissions: 31, scheme: 'world', id: 'anyone' }];

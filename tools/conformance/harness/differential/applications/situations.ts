@@ -8,11 +8,37 @@
 //   transact {topic, value}    commits a record in a transaction
 //   create {topic, replicas}, delete {topic}
 //   describe {topic}           returns the number of partitions, and never creates the topic
-import type { Cluster } from '../../cluster.ts';
+import type { startClient } from '../../client-matrix/conversation.ts';
 import { until } from '../../process.ts';
 
+/** The options and the result of each action. */
+export interface ApplicationActions {
+  produce: [{ topic: string; value: string }, void];
+  subscribe: [{ topic: string; group: string }, void];
+  consume: [{ topic: string; group: string }, string];
+  committed: [{ topic: string; group: string }, number];
+  transact: [{ topic: string; value: string }, void];
+  create: [{ topic: string; replicas: number }, void];
+  describe: [{ topic: string }, number];
+  delete: [{ topic: string }, void];
+}
+
+type Application = ReturnType<typeof startClient<ApplicationActions>>;
+type ActionName = keyof ApplicationActions;
+type Options = ApplicationActions[ActionName][0];
+
+/** A cluster with one broker, which keeps its data between `stop` and `start`. */
+export interface RestartableBroker {
+  stop(): Promise<unknown>;
+  start(): Promise<unknown>;
+}
+
+/** Runs an action once, and records its outcome under `title`. */
+type Step = (title: string, action: ActionName, options: Options) => Promise<void>;
+type Settle = (action: ActionName, options: Options, isDone?: (outcome: string) => boolean) => Promise<void>;
+
 const SETTLED_WITHIN_MS = 90_000;
-const isError = (outcome) => outcome.startsWith('error');
+const isError = (outcome: string) => outcome.startsWith('error');
 
 const UNKNOWN_TOPIC = /unknown.?topic|not listed|does not host/i;
 const COORDINATOR = /coordinator/i;
@@ -22,7 +48,7 @@ const BROKER_DOWN = /connection|timeout|EOF|pipe|leader|unknown topic|does not h
  * The steps whose outcome on Kafka depends on timing, with the clients that notice. Milena must either succeed or fail
  * with the given error, whatever Kafka did in this run.
  */
-export const RACES = {
+export const RACES: Record<string, Record<string, RegExp>> = {
   // Kafka's broker learns of a change after the controller has responded.
   'create a topic': { kafkajs: UNKNOWN_TOPIC },
   'describe it at once': { all: UNKNOWN_TOPIC },
@@ -39,19 +65,20 @@ export const RACES = {
  * Takes an application through all situations. Resolves to the outcome of each step: `ok`, `ok RESULT` or `error TEXT`.
  * `cluster` has one broker, which it can `stop` and `start`.
  */
-export async function goThroughSituations(application, cluster: Cluster) {
-  const outcomes = new Map();
-  const attempt = (action, options) =>
+export async function goThroughSituations(application: Application, cluster: RestartableBroker) {
+  const outcomes = new Map<string, string>();
+  const attempt = (action: ActionName, options: Options) =>
     application.call(action, options).then(
       (result) => (result === null ? 'ok' : `ok ${result}`),
-      (error) => `error ${error.message.split('\n')[0].slice(`${action}: `.length)}`,
+      (error: Error) => `error ${error.message.split('\n')[0]!.slice(`${action}: `.length)}`,
     );
-  const step = async (title: string, action, options) => void outcomes.set(title, await attempt(action, options));
+  const step = async (title: string, action: ActionName, options: Options) =>
+    void outcomes.set(title, await attempt(action, options));
   /** Repeats an action until the races are over. */
-  async function settle(action, options, isDone = (outcome) => !isError(outcome)) {
-    let last;
+  async function settle(action: ActionName, options: Options, isDone = (outcome: string) => !isError(outcome)) {
+    let last: string | undefined;
     await until(action, SETTLED_WITHIN_MS, async () => isDone((last = await attempt(action, options)))).catch(
-      (error) => {
+      (error: Error) => {
         throw new Error(`${error.message}; the last outcome was: ${last}`);
       },
     );
@@ -62,7 +89,7 @@ export async function goThroughSituations(application, cluster: Cluster) {
   return outcomes;
 }
 
-async function firstUses(step, settle) {
+async function firstUses(step: Step, settle: Settle) {
   const orders = { topic: 'orders', group: 'billing' };
   // Kafka accepts connections before it serves them.
   await settle('describe', { topic: 'orders' }, (outcome) => UNKNOWN_TOPIC.test(outcome));
@@ -76,7 +103,7 @@ async function firstUses(step, settle) {
   await step('run the first transaction', 'transact', { topic: 'orders', value: 'second' });
 }
 
-async function topicChanges(step, settle) {
+async function topicChanges(step: Step, settle: Settle) {
   const topic = 'payments';
   await step('create a topic', 'create', { topic, replicas: 1 });
   await step('describe it at once', 'describe', { topic });
@@ -97,7 +124,7 @@ async function topicChanges(step, settle) {
   await step('subscribe to the deleted topic', 'subscribe', { ...unused, group: 'late' });
 }
 
-async function restart(step, settle, cluster: Cluster) {
+async function restart(step: Step, settle: Settle, cluster: RestartableBroker) {
   const orders = { topic: 'orders', group: 'billing' };
   await cluster.stop();
   await Promise.all([

@@ -8,6 +8,6 @@ import { Comparison } from '../comparison.ts';
 export const comparison = new Comparison({
   directory: import.meta.dirname,
   reference: 'Kafka',
-  open: ([open, guarded], run) =>
+  open: ([open, guarded]: readonly [open: string, guarded: string], run: string) =>
     Object.assign(new RecordingKafkaClient(open, run), { saslClient: () => new RecordingKafkaClient(guarded, run) }),
 });

@@ -7,5 +7,5 @@ import { RecordingCliRunner } from './recording-cli-runner.ts';
 export const comparison = new Comparison({
   directory: import.meta.dirname,
   reference: 'Kafka',
-  open: (address) => new RecordingCliRunner(address),
+  open: (address: string) => new RecordingCliRunner(address),
 });

@@ -1,14 +1,16 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { mainClasses } from '../../clients/kafka-tools.ts';
 import { kafkaClassPath } from '../../prerequisites.ts';
 import { expect, until } from '../../process.ts';
+import { temporaryDirectory } from '../../temporary-directory.ts';
+
+type Replacement = [pattern: RegExp, text: string];
 
 /** Replacements for output that is not compared: values that vary per run, column widths and error texts. */
-const accidental = [
+const accidental: Replacement[] = [
   [/(errors\.\w+Exception): .*/, '$1'],
   [/(Error while executing \w+ command :) .*/, '$1'],
   [/(Could not upgrade \S+ to \d+\.) .*/, '$1'],
@@ -26,10 +28,11 @@ const isNoise = (line: string) => line.trim() === '' || /^(SLF4J|\s+at |\s+\.\.\
 
 /** Runs Apache Kafka's tools against one broker and records their output in `responses`, by name. */
 export class RecordingCliRunner {
-  responses = new Map();
+  readonly address: string;
+  responses = new Map<string, unknown>();
   #child;
   #lines;
-  #directory = mkdtempSync(join(tmpdir(), 'tools-'));
+  #directory = temporaryDirectory('tools');
 
   constructor(address: string) {
     this.address = address;
@@ -42,7 +45,7 @@ export class RecordingCliRunner {
   }
 
   /** Writes a file that a tool is given, and gives its path. */
-  file(name: string, content) {
+  file(name: string, content: string | object) {
     const path = join(this.#directory, name);
     writeFileSync(path, typeof content === 'string' ? content : JSON.stringify(content));
     return path;
@@ -64,7 +67,7 @@ export class RecordingCliRunner {
   ) {
     const { code, output } = await this.#run(command, { input, addressed });
     if (code === 0 && isChange.test(command)) await this.#untilApplied();
-    const replaced = [...without.map((pattern) => [pattern, 'MEASURED']), ...accidental];
+    const replaced = [...without.map((pattern): Replacement => [pattern, 'MEASURED']), ...accidental];
     const plain = (line: string) =>
       replaced.reduce((text, [pattern, name]) => text.replace(pattern, name), line).trim();
     const lines = output.split('\n').filter((line) => !isNoise(line) && only.test(line));
@@ -72,10 +75,14 @@ export class RecordingCliRunner {
     return output;
   }
 
-  async #run(command: string, { input, addressed = true }: { input?: string; addressed?: boolean } = {}) {
+  async #run(
+    command: string,
+    { input, addressed = true }: { input?: string | undefined; addressed?: boolean | undefined } = {},
+  ): Promise<{ code: number; output: string }> {
     const [script, ...given] = command.split(' ');
     const args = [...(addressed ? ['--bootstrap-server', this.address] : []), ...given];
-    const request = { main: mainClasses[script], args: args.map((arg) => arg.replace('ADDRESS', this.address)), input };
+    const classes: Record<string, string> = mainClasses;
+    const request = { main: classes[script!], args: args.map((arg) => arg.replace('ADDRESS', this.address)), input };
     this.#child.stdin.write(`${JSON.stringify(request)}\n`);
     const { value, done } = await this.#lines.next();
     expect(!done, `${command}: the tools' process has ended`);
@@ -97,6 +104,5 @@ export class RecordingCliRunner {
 
   close() {
     this.#child.kill('SIGKILL');
-    rmSync(this.#directory, { recursive: true, force: true });
   }
 }

@@ -8,23 +8,28 @@ const ownToEach = new Set([
   ...['Timestamp', 'MaxTimestamp', 'LastTimestamp', 'LogAppendTime', 'StartTimestamp', 'JoinTimestamp'],
   ...['LastFetchTimestamp', 'LastCaughtUpTimestamp', 'IncarnationID'],
 ]);
-const nothing = new Set([null, -1, '']);
+const nothing = new Set<unknown>([null, -1, '']);
 const idBytes = 16;
-const byProducerId = (left, right) => Number(left.ProducerID) - Number(right.ProducerID);
+const byProducerId = (left: { ProducerID: number | string }, right: { ProducerID: number | string }) =>
+  Number(left.ProducerID) - Number(right.ProducerID);
 
 /**
  * Returns the response with placeholders for IDs. `members` maps member IDs consistently across responses, and the
  * suffix `run` is removed from names.
  */
-export function comparable(value, { run, members }, field = '') {
+export function comparable(
+  value: unknown,
+  { run, members }: { run: string; members: Map<string, string> },
+  field = '',
+): unknown {
   if (Array.isArray(value)) {
     if (value.length === idBytes && value.every(Number.isInteger)) return value.some(Boolean) ? 'an id' : 'no id';
     // Kafka lists producers in the order of a hash map, which depends on the ids that concurrent areas have left to them.
-    const ordered = field === 'ActiveProducers' ? value.toSorted(byProducerId) : value;
+    const ordered: unknown[] = field === 'ActiveProducers' ? value.toSorted(byProducerId) : value;
     return ordered.map((each) => comparable(each, { run, members }, field));
   }
   if (typeof value === 'object' && value !== null) {
-    const entries = Object.entries(value).filter(([name]) => !ignored.has(name));
+    const entries: [string, unknown][] = Object.entries(value).filter(([name]) => !ignored.has(name));
     return Object.fromEntries(entries.map(([name, each]) => [name, comparable(each, { run, members }, name)]));
   }
   if (ownToEach.has(field)) return nothing.has(value) ? value : 'something';

@@ -5,5 +5,5 @@ import { ReadAfterWriteBroker } from './read-after-write-broker.ts';
 export const comparison = new Comparison({
   directory: import.meta.dirname,
   reference: 'Kafka',
-  open: (address, run) => new ReadAfterWriteBroker(address, run),
+  open: (address: string, run: string) => new ReadAfterWriteBroker(address, run),
 });

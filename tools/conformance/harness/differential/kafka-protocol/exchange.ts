@@ -3,9 +3,9 @@ import { connect } from 'node:net';
 const responseTimeoutMs = 3_000;
 
 /** Sends bytes on a connection of their own. Gives the first frame that comes back as hex, else 'closed' or 'nothing'. */
-export function exchange(address: string, bytes) {
+export function exchange(address: string, bytes: Buffer) {
   const [host, port] = address.split(':');
-  return new Promise((resolve, reject) => {
+  return new Promise<string>((resolve, reject) => {
     const socket = connect({ host, port: Number(port) });
     let received = Buffer.alloc(0);
     const end = (outcome: string) => (socket.destroy(), resolve(outcome));

@@ -1,5 +1,6 @@
 // Helpers for the requests about groups.
 import { until } from '../../process.ts';
+import type { RecordingKafkaClient } from './recording-kafka-client.ts';
 
 /** Subscription and assignment as Java's consumer writes them: version 1 to topic `x`, and no partitions. */
 export const subscription = Buffer.from('\0\x01\0\0\0\x01\0\x01x\xff\xff\xff\xff', 'latin1').toString('base64');
@@ -8,7 +9,7 @@ export const noPartitions = Buffer.from('\0\0\0\0\0\0\xff\xff\xff\xff', 'latin1'
 /**
  * Waits until the group has a coordinator and all groups are loaded, including the empty group ID. Returns its name.
  */
-export async function newGroup(broker, name: string) {
+export async function newGroup(broker: RecordingKafkaClient, name: string) {
   const group = broker.named(name);
   await until(`a coordinator of ${group}`, 30_000, async () => {
     const { Coordinators } = await broker.request('FindCoordinator', 4, {
@@ -24,7 +25,7 @@ export async function newGroup(broker, name: string) {
 }
 
 /** Body of a JoinGroup by a new member of a group of consumers. */
-export const joining = (group: string, more) => ({
+export const joining = (group: string, more?: object) => ({
   Group: group,
   SessionTimeoutMillis: 10_000,
   RebalanceTimeoutMillis: 10_000,
@@ -34,8 +35,15 @@ export const joining = (group: string, more) => ({
   ...more,
 });
 
+/** The fields that identify a member of a classic group in its requests. */
+export interface GroupMember {
+  Group: string;
+  Generation: number;
+  MemberID: string;
+}
+
 /** Makes a group with one member that has its assignment; gives what later requests of the member carry. */
-export async function stableGroup(broker, name: string, more = {}) {
+export async function stableGroup(broker: RecordingKafkaClient, name: string, more = {}): Promise<GroupMember> {
   const group = await newGroup(broker, name);
   const { MemberID: id } = await broker.request('JoinGroup', 5, joining(group, more));
   const { Generation } = await broker.request('JoinGroup', 5, joining(group, { ...more, MemberID: id }));

@@ -1,14 +1,16 @@
 // One basic request for every API.
 import { until } from '../../process.ts';
-import { joining, stableGroup } from './groups.ts';
+import { joining, stableGroup, type GroupMember } from './groups.ts';
+import type { KmsgUuid } from './kmsg-responses.ts';
 import { newProducer, producerIds } from './producer-ids.ts';
 import { recordBatch } from './record-batch.ts';
+import type { RecordingKafkaClient } from './recording-kafka-client.ts';
 import { fetching, newTopic, offsetOf, recordsTo, store } from './topics.ts';
 
 const transactions = 1;
 
 /** One plain request of every API that is advertised; fields that a version does not have are left out of it. */
-export async function plainRequests(broker) {
+export async function plainRequests(broker: RecordingKafkaClient) {
   const { topic, topicId } = await newTopic(broker, 'plain');
   await store(broker, topic, recordBatch(['a']));
   await producerIds(broker);
@@ -29,7 +31,20 @@ export async function plainRequests(broker) {
   return bodies;
 }
 
-function requestsAbout({ topic, topicId, member, none, producer }) {
+interface Subjects {
+  topic: string;
+  /** A name that no topic, group or transaction has. */
+  none: string;
+  producer: { ProducerID: number; ProducerEpoch: number };
+}
+
+function requestsAbout({
+  topic,
+  topicId,
+  member,
+  none,
+  producer,
+}: Subjects & { topicId: KmsgUuid; member: GroupMember }) {
   const group = member.Group;
   const committed = [{ Partition: 0, Offset: 1, LeaderEpoch: -1 }];
   const epochs = [{ Partition: 0, CurrentLeaderEpoch: -1, LeaderEpoch: 0 }];
@@ -69,6 +84,22 @@ function requestsAbout({ topic, topicId, member, none, producer }) {
     DescribeProducers: { Topics: [{ Topic: topic, Partitions: [0] }] },
     UnregisterBroker: { BrokerID: 77 },
     DescribeTopicPartitions: { Topics: [{ Topic: topic }], ResponsePartitionLimit: 10 },
+    ...requestsOfTransactions({ topic, group, none, producer }),
+    ListGroups: { StatesFilter: ['Dead'] },
+    ListConfigResources: { ResourceTypes: [16] },
+    AddRaftVoter: { ClusterID: none, VoterID: 77 },
+    RemoveRaftVoter: { ClusterID: none, VoterID: 77 },
+    ...requestsOfSecurity,
+    ...requestsOfClients,
+    AlterReplicaLogDirs: { Dirs: [{ Dir: '/none', Topics: [{ Topic: topic, Partitions: [0] }] }] },
+    UnregisterController: { ControllerID: 77 },
+    ...requestsOfNewGroups(none, group),
+    LeaveGroup: { Group: group, MemberID: 'x', Members: [{ MemberID: 'x' }] },
+  };
+}
+
+function requestsOfTransactions({ topic, group, none, producer }: Subjects & { group: string }) {
+  return {
     AddPartitionsToTxn: {
       TransactionalID: none,
       ...producer,
@@ -81,16 +112,6 @@ function requestsAbout({ topic, topicId, member, none, producer }) {
     TxnOffsetCommit: { TransactionalID: none, Group: group, ...producer, Generation: -1, Topics: [] },
     DescribeTransactions: { TransactionalIDs: [none] },
     ListTransactions: { ProducerIDFilters: [77], TransactionalIDPattern: none },
-    ListGroups: { StatesFilter: ['Dead'] },
-    ListConfigResources: { ResourceTypes: [16] },
-    AddRaftVoter: { ClusterID: none, VoterID: 77 },
-    RemoveRaftVoter: { ClusterID: none, VoterID: 77 },
-    ...requestsOfSecurity,
-    ...requestsOfClients,
-    AlterReplicaLogDirs: { Dirs: [{ Dir: '/none', Topics: [{ Topic: topic, Partitions: [0] }] }] },
-    UnregisterController: { ControllerID: 77 },
-    ...requestsOfNewGroups(none, group),
-    LeaveGroup: { Group: group, MemberID: 'x', Members: [{ MemberID: 'x' }] },
   };
 }
 
@@ -119,7 +140,7 @@ const requestsOfClients = {
 };
 
 /** Consumer, share and streams groups. */
-function requestsOfNewGroups(none, group) {
+function requestsOfNewGroups(none: string, group: string) {
   const groups = { Groups: [none] };
   const member = { Group: group, MemberID: 'x', MemberEpoch: 7 };
   const share = { GroupID: none, MemberID: 'x' };

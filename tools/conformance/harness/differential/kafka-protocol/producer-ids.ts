@@ -1,4 +1,5 @@
 import { until } from '../../process.ts';
+import type { RecordingKafkaClient } from './recording-kafka-client.ts';
 
 const readyWithinMs = 20_000;
 
@@ -11,7 +12,7 @@ export const newProducer = {
 };
 
 /** Waits until the broker gives out producer ids; one that has just started may have none yet. */
-export function producerIds(broker) {
+export function producerIds(broker: RecordingKafkaClient) {
   return until('producer ids', readyWithinMs, async () => {
     return (await broker.request('InitProducerID', 4, newProducer)).ErrorCode === 0;
   });

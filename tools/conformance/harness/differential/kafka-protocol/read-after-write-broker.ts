@@ -9,10 +9,9 @@ const METADATA_WRITES = new Set([
 
 /** A broker whose every request sees the metadata changes that were requested before it. */
 export class ReadAfterWriteBroker extends RecordingKafkaClient {
-  /** @override */
-  async request(api: string, version: number, body = {}, options = {}) {
+  override async request<Api extends string>(api: Api, version: number, body: object = {}, options = {}) {
     const response = await super.request(api, version, body, options);
-    if (METADATA_WRITES.has(api) && !body.ValidateOnly && response.failure === undefined) {
+    if (METADATA_WRITES.has(api) && !('ValidateOnly' in body && body.ValidateOnly) && response.failure === undefined) {
       // Changes are applied in order. The marker is removed again, so that no later request finds it.
       await this.#setMarker(true);
       await this.#setMarker(false);

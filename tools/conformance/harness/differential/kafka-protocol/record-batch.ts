@@ -1,6 +1,29 @@
 // Builds v2 record batches byte by byte, including invalid ones: every header field can be overridden.
 import { crc32c } from '@node-rs/crc32';
 
+export interface BatchRecord {
+  key?: string | Buffer | null;
+  value?: string | Buffer | null;
+  timestampDelta?: number;
+  headers?: [name: string, content: string | Buffer | null][];
+}
+
+export interface BatchHeader {
+  baseOffset?: number;
+  partitionLeaderEpoch?: number;
+  magic?: number;
+  crc?: number;
+  attributes?: number;
+  lastOffsetDelta?: number;
+  firstTimestamp?: number;
+  maxTimestamp?: number;
+  producerId?: number | bigint;
+  producerEpoch?: number;
+  baseSequence?: number;
+  count?: number;
+  compress?: (records: Buffer) => Buffer;
+}
+
 /** A signed number as a zigzag varint, of up to 64 bits. */
 function varint(number: number) {
   const bytes = [];
@@ -9,10 +32,10 @@ function varint(number: number) {
   return Buffer.from([...bytes, Number(rest)]);
 }
 
-const withLength = (bytes) =>
+const withLength = (bytes: string | Buffer | null) =>
   bytes === null ? varint(-1) : Buffer.concat([varint(Buffer.byteLength(bytes)), Buffer.from(bytes)]);
 
-function record({ key = null, value = null, timestampDelta = 0, headers = [] }, offsetDelta) {
+function record({ key = null, value = null, timestampDelta = 0, headers = [] }: BatchRecord, offsetDelta: number) {
   const headerBytes = headers.flatMap(([name, content]) => [withLength(name), withLength(content)]);
   const content = [varint(timestampDelta), varint(offsetDelta), withLength(key), withLength(value)];
   return withLength(Buffer.concat([Buffer.from([0]), ...content, varint(headers.length), ...headerBytes]));
@@ -22,9 +45,9 @@ function record({ key = null, value = null, timestampDelta = 0, headers = [] }, 
  * A batch of `records`: values, or `{ key, value, timestampDelta, headers }`. Header fields are derived from them
  * unless `header` overrides them; `header.compress` transforms the encoded records.
  */
-export function recordBatch(records, header: Record<string, any> = {}) {
-  const normalized = records.map((each) => (typeof each === 'string' ? { value: each } : each));
-  const { firstTimestamp = Date.now(), compress = (bytes) => bytes } = header;
+export function recordBatch(records: readonly (string | BatchRecord)[], header: BatchHeader = {}) {
+  const normalized = records.map((each): BatchRecord => (typeof each === 'string' ? { value: each } : each));
+  const { firstTimestamp = Date.now(), compress = (bytes: Buffer) => bytes } = header;
   const deltas = normalized.map(({ timestampDelta = 0 }) => timestampDelta);
   const says = {
     baseOffset: 0,

@@ -1,6 +1,6 @@
 // Helpers for the requests about topics and records.
 import { until } from '../../process.ts';
-import type { ReadAfterWriteBroker } from './read-after-write-broker.ts';
+
 import type { RecordingKafkaClient } from './recording-kafka-client.ts';
 
 const readyWithinMs = 20_000;
@@ -32,15 +32,15 @@ export async function newTopic(broker: RecordingKafkaClient, name: string, { par
 }
 
 /** Body of a ListOffsets request. */
-export function offsetOf(topic: string, timestamp, partitions = [0], more = {}) {
+export function offsetOf(topic: string, timestamp: number | bigint, partitions = [0], more = {}) {
   const requested = partitions.map((index) => ({ Partition: index, CurrentLeaderEpoch: -1, Timestamp: timestamp }));
   return { ReplicaID: -1, Topics: [{ Topic: topic, Partitions: requested }], ...more };
 }
 
 /** Body of a sessionless Fetch of one partition of `topic`, which is a name or an ID. */
-export function fetching(
-  topic,
-  offset,
+export function fetching<Topic extends object>(
+  topic: Topic,
+  offset: number,
   {
     partition = 0,
     epoch = -1,
@@ -70,13 +70,13 @@ export function fetching(
 }
 
 /** Body of a Produce request with one piece of `records`: a buffer, or null. */
-export function recordsTo(topic: string, records: Buffer, { partition = 0, acks = -1 } = {}) {
+export function recordsTo(topic: string, records: Buffer | null, { partition = 0, acks = -1 } = {}) {
   const piece = { Partition: partition, Records: records === null ? null : records.toString('base64') };
   return { Acks: acks, TimeoutMillis: 5_000, Topics: [{ Topic: topic, Partitions: [piece] }] };
 }
 
 /** Produces records that a later request needs. Throws on an error. */
-export async function store(broker: ReadAfterWriteBroker, topic: string, records: Buffer) {
+export async function store(broker: RecordingKafkaClient, topic: string, records: Buffer) {
   const { Topics } = await broker.request('Produce', 9, recordsTo(topic, records));
   const [{ ErrorCode }] = Topics[0].Partitions;
   if (ErrorCode !== 0) throw new Error(`records for ${topic} were rejected: ${ErrorCode}`);

@@ -11,12 +11,14 @@ export const RECORDING = join(import.meta.dirname, 'karapace-responses.json');
  * Compares the registry at `milenaUrl` with the Karapace at `karapaceUrl`, or with the recording if that is undefined.
  * Both must be empty. Returns the complaints, and Karapace's responses in the form of the recording.
  */
-export async function compareWithKarapace(karapaceUrl, milenaUrl, print: Note) {
-  const responses = karapaceUrl === undefined ? JSON.parse(readFileSync(RECORDING, 'utf8')) : {};
+export async function compareWithKarapace(karapaceUrl: string | undefined, milenaUrl: string, print: Note) {
+  const responses: Record<string, Record<string, unknown>> = karapaceUrl === undefined
+    ? JSON.parse(readFileSync(RECORDING, 'utf8'))
+    : {};
   const comparison = new Comparison({
     directory: import.meta.dirname,
     reference: 'Karapace',
-    open: (client) => client,
+    open: (client: RecordingRegistryClient) => client,
   });
   const complaints = [];
   for (const area of comparison.areas) {

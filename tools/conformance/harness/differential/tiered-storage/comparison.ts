@@ -5,5 +5,5 @@ import { ReadAfterWriteBroker } from '../kafka-protocol/read-after-write-broker.
 export const comparison = new Comparison({
   directory: import.meta.dirname,
   reference: 'Kafka',
-  open: (address, run) => new ReadAfterWriteBroker(address, run),
+  open: (address: string, run: string) => new ReadAfterWriteBroker(address, run),
 });

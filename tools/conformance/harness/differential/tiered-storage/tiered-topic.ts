@@ -1,6 +1,7 @@
 // Helpers for the requests about a tiered topic with one partition.
 import { createHash } from 'node:crypto';
 import { until } from '../../process.ts';
+import type { KmsgResult } from '../kafka-protocol/kmsg-responses.ts';
 import type { ReadAfterWriteBroker } from '../kafka-protocol/read-after-write-broker.ts';
 import { recordBatch } from '../kafka-protocol/record-batch.ts';
 import { fetching, newTopic, offsetOf, store } from '../kafka-protocol/topics.ts';
@@ -27,7 +28,7 @@ export function appendSegment(broker: ReadAfterWriteBroker, topic: string, secon
 export async function topicWithSegments(
   broker: ReadAfterWriteBroker,
   name: string,
-  configs,
+  configs: Record<string, string>,
   seconds = [0, 10, 20, 30],
 ) {
   const { topic } = await newTopic(broker, name, { configs: { ...TIERED, ...configs } });
@@ -43,7 +44,7 @@ export async function listOffset(broker: ReadAfterWriteBroker, topic: string, ti
 }
 
 /** Waits until ListOffsets returns `offset` for the special timestamp `name`. */
-export function awaitOffset(broker: ReadAfterWriteBroker, topic: string, name: string, offset: number) {
+export function awaitOffset(broker: ReadAfterWriteBroker, topic: string, name: keyof typeof SPECIAL, offset: number) {
   return until(`the ${name} offset of ${topic} to be ${offset}`, settledWithinMs, async () => {
     return (await listOffset(broker, topic, SPECIAL[name])).Offset === offset;
   });
@@ -70,7 +71,7 @@ export async function compareFetch(broker: ReadAfterWriteBroker, title: string, 
 export async function alter(
   broker: ReadAfterWriteBroker,
   ResourceName: string,
-  configs,
+  configs: Record<string, string | null>,
   { ResourceType = TOPIC, ValidateOnly = false } = {},
 ) {
   const Configs = Object.entries(configs).map(([Name, Value]) => ({ Name, Value, Op: Value === null ? DELETE : SET }));
@@ -79,4 +80,4 @@ export async function alter(
 }
 
 /** The code and the message of a result, under a name that the comparison does not ignore. */
-export const outcomeOf = ({ ErrorCode, ErrorMessage }) => ({ ErrorCode, message: ErrorMessage || null });
+export const outcomeOf = ({ ErrorCode, ErrorMessage }: KmsgResult) => ({ ErrorCode, message: ErrorMessage || null });

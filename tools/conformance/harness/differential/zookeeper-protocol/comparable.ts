@@ -5,13 +5,13 @@ const ignored = new Set(['ctime', 'mtime', 'sessionId', 'password']);
 /** Lists whose order ZooKeeper does not guarantee. */
 const unordered = new Set(['children', 'identities']);
 
-const byText = (one, other) => (JSON.stringify(one) < JSON.stringify(other) ? -1 : 1);
+const byText = (one: unknown, other: unknown) => (JSON.stringify(one) < JSON.stringify(other) ? -1 : 1);
 
 export class Comparable {
   #branch;
   #sessions = new Map([[0n, 'nobody']]);
   /** What was changed so far, by zxid; later ones have higher zxids. */
-  #changes = new Map();
+  #changes = new Map<bigint, string>();
 
   /** `branch` is shown as `~`. */
   constructor(branch: string) {
@@ -19,29 +19,29 @@ export class Comparable {
   }
 
   /** Records the name of a session ID. */
-  name(session, id) {
+  name(session: string, id: bigint) {
     if (!this.#sessions.has(id)) this.#sessions.set(id, session);
   }
 
   /**
    * Records which request produced a zxid. A request that changed nothing may return the zxid of the previous change.
    */
-  changed(title: string, zxid) {
+  changed(title: string, zxid: bigint) {
     if (!this.#changes.has(zxid)) this.#changes.set(zxid, title);
   }
 
   /** Returns the normalized response, which must be equal on both servers. */
-  of(value, field = '') {
+  of(value: unknown, field = ''): unknown {
     if (Buffer.isBuffer(value)) return this.of(value.toString());
     if (Array.isArray(value)) {
-      const all = value.map((each) => this.of(each));
+      const all = value.map((each: unknown) => this.of(each));
       return unordered.has(field) ? all.toSorted(byText) : all;
     }
     if (typeof value === 'bigint') return field === 'ephemeralOwner' ? this.#owner(value) : this.#moment(value);
     if (typeof value === 'string') return value.replaceAll(this.#branch, '~');
     if (typeof value !== 'object' || value === null) return value;
     // The zxid in a reply header is the server's latest change, which may come from any client.
-    const entries = Object.entries(value).filter(
+    const entries: [string, unknown][] = Object.entries(value).filter(
       ([name]) => !ignored.has(name) && !(name === 'zxid' && 'error' in value),
     );
     return Object.fromEntries(entries.map(([name, each]) => [name, this.of(each, name)]));

@@ -5,5 +5,5 @@ import { RecordingZookeeperClient } from './recording-zookeeper-client.ts';
 export const comparison = new Comparison({
   directory: import.meta.dirname,
   reference: 'ZooKeeper',
-  open: (address, run) => new RecordingZookeeperClient(address, run),
+  open: (address: string, run: string) => new RecordingZookeeperClient(address, run),
 });

@@ -26,7 +26,7 @@ export async function check(stored: StoredCluster) {
   deepStrictEqual((await stored.read('moved', { format: '%p %s' })).sort(), ['0 a', '1 b', '2 c']);
   const url = `http://${stored.cluster.listener('gateway', 201, 'HTTP')}/milena.admin.v1.BrokerService/ListBrokers`;
   const response = await fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' });
-  const { brokers } = JSON.parse(await response.text());
+  const { brokers }: { brokers: { name: string }[] } = JSON.parse(await response.text());
   deepStrictEqual(
     brokers.map(({ name }) => name),
     ['brokers/1', 'brokers/2'],

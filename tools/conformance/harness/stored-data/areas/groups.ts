@@ -1,13 +1,17 @@
 // A classic group, a group of KIP-848 and a streams group, each with a member and an offset; and a deleted group.
 import { deepStrictEqual, equal } from 'node:assert/strict';
 import { joining, noPartitions } from '../../differential/kafka-protocol/groups.ts';
+import type { KmsgResponse } from '../../differential/kafka-protocol/kmsg-responses.ts';
 import { until } from '../../process.ts';
 import { DAY_MS, WITHIN_MS, type StoredCluster } from '../stored-cluster.ts';
+
+type HeartbeatApi = 'ConsumerGroupHeartbeat' | 'StreamsGroupHeartbeat';
+type Heartbeat = Partial<KmsgResponse<'ConsumerGroupHeartbeat'> & KmsgResponse<'StreamsGroupHeartbeat'>>;
 
 const TOPIC = 'consumed';
 const NO_TASKS = { ActiveTasks: [], StandbyTasks: [], WarmupTasks: [] };
 
-function commit(stored: StoredCluster, member, Offset: number) {
+function commit(stored: StoredCluster, member: { Group: string; Generation: number }, Offset: number) {
   const Partitions = [{ Partition: 0, Offset, LeaderEpoch: -1, Metadata: member.Group }];
   return stored.request('OffsetCommit', 9, { ...member, Topics: [{ Topic: TOPIC, Partitions }] });
 }
@@ -21,7 +25,15 @@ async function joinClassic(stored: StoredCluster) {
 }
 
 /** Sends heartbeats until a response has an assignment. */
-async function join(stored: StoredCluster, { api, Group, first, isAssigned }) {
+async function join(
+  stored: StoredCluster,
+  {
+    api,
+    Group,
+    first,
+    isAssigned,
+  }: { api: HeartbeatApi; Group: string; first: object; isAssigned: (response: Heartbeat) => boolean },
+) {
   const member = { Group, MemberID: 'member' };
   let response = await stored.request(api, 1, { ...member, MemberEpoch: 0, RebalanceTimeoutMillis: DAY_MS, ...first });
   await until(`an assignment in ${Group}`, WITHIN_MS, async () => {
@@ -54,7 +66,7 @@ export async function write(stored: StoredCluster) {
   return { members };
 }
 
-export async function check(stored: StoredCluster, { members }) {
+export async function check(stored: StoredCluster, { members }: Awaited<ReturnType<typeof write>>) {
   for (const member of members) {
     deepStrictEqual(await stored.committed(member.Group, TOPIC), [1, member.Group]);
     // The coordinator accepts this only from a member with the current generation or epoch.
@@ -62,9 +74,9 @@ export async function check(stored: StoredCluster, { members }) {
     deepStrictEqual(await stored.committed(member.Group, TOPIC), [2, member.Group]);
   }
   equal((await stored.committed('deleted', TOPIC))[0], -1);
-  equal((await stored.request('SyncGroup', 4, members[0])).MemberAssignment, noPartitions);
-  const describe = async (api: string, version: number, group: string) =>
-    (await stored.request(api, version, { Groups: [group] })).Groups[0].Members[0].Assignment;
-  deepStrictEqual((await describe('ConsumerGroupDescribe', 1, 'consumer')).TopicPartitions[0].Partitions, [0]);
-  deepStrictEqual((await describe('StreamsGroupDescribe', 0, 'streams')).ActiveTasks[0].Partitions, [0]);
+  equal((await stored.request('SyncGroup', 4, members[0]!)).MemberAssignment, noPartitions);
+  const consumer = (await stored.request('ConsumerGroupDescribe', 1, { Groups: ['consumer'] })).Groups[0].Members[0]!;
+  deepStrictEqual(consumer.Assignment.TopicPartitions[0]!.Partitions, [0]);
+  const streams = (await stored.request('StreamsGroupDescribe', 0, { Groups: ['streams'] })).Groups[0].Members[0]!;
+  deepStrictEqual(streams.Assignment.ActiveTasks[0]!.Partitions, [0]);
 }

@@ -1,6 +1,7 @@
 // Records in every codec, deleted records, a compacted topic, a deleted topic, and the state of an idempotent producer.
 import { deepStrictEqual, equal } from 'node:assert/strict';
 import { newProducer } from '../../differential/kafka-protocol/producer-ids.ts';
+import type { BatchRecord } from '../../differential/kafka-protocol/record-batch.ts';
 import { offsetOf } from '../../differential/kafka-protocol/topics.ts';
 import { expect, until } from '../../process.ts';
 import { DAY_MS, WITHIN_MS, WRITTEN_MS, type StoredCluster } from '../stored-cluster.ts';
@@ -11,10 +12,10 @@ const valueOf = (codec: string) => codec.repeat(2_000);
 const OUT_OF_ORDER_SEQUENCE_NUMBER = 45;
 const TABLE = ['2 c only', '3 a new', '4 b NULL'];
 
-const row = (key: string, value) => ({ key, value });
+const row = (key: string, value: string | null) => ({ key, value });
 const readTable = (stored: StoredCluster) => stored.read('table', { format: '%o %k %s' });
 
-async function compactWith(stored: StoredCluster, rows, expected: string[]) {
+async function compactWith(stored: StoredCluster, rows: readonly BatchRecord[], expected: string[]) {
   await stored.produce('table', rows);
   // A later timestamp rolls the segment, and the cleaner takes only closed ones.
   await stored.produce('table', [row('d', 'roll')], { firstTimestamp: stored.now() + 1_000 });
@@ -46,7 +47,7 @@ export async function write(stored: StoredCluster) {
   return { producerId };
 }
 
-export async function check(stored: StoredCluster, { producerId }) {
+export async function check(stored: StoredCluster, { producerId }: Awaited<ReturnType<typeof write>>) {
   const startMs = stored.now();
   equal(await stored.produce('codecs', ['more']), 6);
   deepStrictEqual(await stored.read('codecs', { format: '%o %k %h %s' }), [

@@ -15,8 +15,13 @@ const SCHEMAS = Object.entries({
   'permanently-deleted': { schema: '"long"' },
 });
 
-async function call({ cluster }, method: string, path: string, request: unknown = undefined) {
-  const { status, body } = await registryCalls(cluster)(method, path, request);
+async function call<Body = Record<string, unknown>>(
+  { cluster }: StoredCluster,
+  method: string,
+  path: string,
+  request?: unknown,
+) {
+  const { status, body } = await registryCalls(cluster)<Body>(method, path, request);
   equal(status, 200, `${method} ${path}: ${JSON.stringify(body)}`);
   return body;
 }

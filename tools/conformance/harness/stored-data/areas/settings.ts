@@ -1,6 +1,8 @@
 // SCRAM users, ACLs, quotas and dynamic configs, of which some were removed again.
 import { deepStrictEqual, doesNotMatch, match } from 'node:assert/strict';
+import type * as ReservePort from '../../../../../libs/adapter/platform-node/src/reserve-port.ts';
 import { loadSource } from '../../../../generate/load-source.ts';
+import type { KcatMetadata } from '../../clients/kcat.ts';
 import { run } from '../../process.ts';
 import { WITHIN_MS, type StoredCluster } from '../stored-cluster.ts';
 
@@ -36,7 +38,7 @@ export async function check(stored: StoredCluster) {
 
   // Only now does a broker get a listener with SASL, whose port `milena dev` would not choose.
   const { cluster } = stored;
-  const { reservePorts } = await loadSource('libs/adapter/platform-node/src/reserve-port.ts');
+  const { reservePorts }: typeof ReservePort = await loadSource('libs/adapter/platform-node/src/reserve-port.ts');
   const address = `127.0.0.1:${(await reservePorts(1))[0]}`;
   const listeners = ['PLAINTEXT', 'INTERNAL'].map((name) => `${name}://${cluster.listener('broker', 2, name)}`);
   const overrides = [`listeners=${listeners},SASL_PLAINTEXT://${address}`, `sasl.enabled.mechanisms=${MECHANISMS}`];
@@ -49,8 +51,9 @@ export async function check(stored: StoredCluster) {
     const user = ['sasl.username=alice', `sasl.password=${PASSWORD}`, `sasl.mechanism=${mechanism}`];
     const settings = ['security.protocol=SASL_PLAINTEXT', ...user].flatMap((each) => ['-X', each]);
     const { stdout } = await run('kcat', ['-L', '-J', '-m', '30', '-b', address, ...settings]);
+    const metadata: KcatMetadata = JSON.parse(stdout);
     deepStrictEqual(
-      JSON.parse(stdout).topics.map(({ topic }) => topic),
+      metadata.topics.map(({ topic }) => topic),
       ['codecs'],
     );
   }

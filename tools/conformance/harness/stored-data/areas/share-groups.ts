@@ -1,5 +1,6 @@
 // A share group with a member, and accepted, released, rejected and undelivered records.
 import { deepStrictEqual } from 'node:assert/strict';
+import type { KmsgUuid } from '../../differential/kafka-protocol/kmsg-responses.ts';
 import { until } from '../../process.ts';
 import { WITHIN_MS, type StoredCluster } from '../stored-cluster.ts';
 
@@ -10,7 +11,7 @@ const RELEASE = 2;
 const REJECT = 3;
 
 /** Acquires records in a new share session, and returns each range with its delivery count. */
-function acquire(stored: StoredCluster, TopicID) {
+function acquire(stored: StoredCluster, TopicID: KmsgUuid) {
   const limits = { MaxWaitMillis: 500, MinBytes: 1, MaxBytes: 1_000_000, MaxRecords: 100, BatchSize: 100 };
   const body = { ...MEMBER, ...limits, ShareSessionEpoch: 0, Topics: [{ TopicID, Partitions: [{ Partition: 0 }] }] };
   return until('records', WITHIN_MS, async () => {
@@ -37,7 +38,7 @@ export async function write(stored: StoredCluster) {
   return { topicId, memberEpoch: beat.MemberEpoch };
 }
 
-export async function check(stored: StoredCluster, { topicId, memberEpoch }) {
+export async function check(stored: StoredCluster, { topicId, memberEpoch }: Awaited<ReturnType<typeof write>>) {
   await stored.request('ShareGroupHeartbeat', 1, { ...MEMBER, MemberEpoch: memberEpoch });
   deepStrictEqual(await acquire(stored, topicId), [
     [1, 1, 2],

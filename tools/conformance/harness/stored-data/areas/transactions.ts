@@ -14,7 +14,9 @@ async function initProducer(stored: StoredCluster, TransactionalID: string) {
   return { TransactionalID, ProducerID, ProducerEpoch };
 }
 
-function produce(stored: StoredCluster, producer, value: string, baseSequence: number) {
+type Producer = Awaited<ReturnType<typeof initProducer>>;
+
+function produce(stored: StoredCluster, producer: Producer, value: string, baseSequence: number) {
   const { TransactionalID: transactionalId, ProducerID: producerId, ProducerEpoch: producerEpoch } = producer;
   const header = { attributes: TRANSACTIONAL, producerId, producerEpoch, baseSequence };
   return stored.produce(TOPIC, [value], { ...header, transactionalId });
@@ -29,7 +31,7 @@ async function begin(stored: StoredCluster, name: string) {
   return producer;
 }
 
-async function end(stored: StoredCluster, producer, Commit: boolean) {
+async function end(stored: StoredCluster, producer: Producer, Commit: boolean) {
   await stored.request('EndTxn', 5, { ...producer, Commit });
   await until('the markers', WITHIN_MS, async () => {
     const described = await stored.request('DescribeTransactions', 0, { TransactionalIDs: [producer.TransactionalID] });
@@ -49,7 +51,7 @@ export async function write(stored: StoredCluster) {
   return { committed, open };
 }
 
-export async function check(stored: StoredCluster, { committed, open }) {
+export async function check(stored: StoredCluster, { committed, open }: Awaited<ReturnType<typeof write>>) {
   const all = ['0 committed', '2 aborted', '4 open', '5 behind the open one'];
   deepStrictEqual(await stored.read(TOPIC, { isolation: 'read_uncommitted' }), all);
   deepStrictEqual(await stored.read(TOPIC), ['0 committed']);

@@ -1,5 +1,6 @@
 // Invalid ACLs, and ACL filters.
-import { aclOf, anyAcl, asUser } from '../users.ts';
+import type { AclResource } from '../../kafka-protocol/kmsg-responses.ts';
+import { aclOf, anyAcl, asUser, type GuardedBroker } from '../users.ts';
 
 const odd = [
   ...['ResourceType', 'ResourcePatternType', 'Operation', 'PermissionType'].flatMap((field) =>
@@ -22,16 +23,16 @@ const filters = [
 ];
 const sentences = ['allow READ topic ab', 'deny ALL topic a*', 'allow WRITE topic', 'allow READ group ab* 10.0.0.1'];
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: GuardedBroker) {
   await asUser(broker, 'filtered', [...sentences, 'allow ALTER cluster'], async (send) => {
     for (const change of odd) {
       const { failure, Results } = await send('CreateACLs', 3, {
-        Creations: [{ ...aclOf('odd', sentences[0]), ...change }],
+        Creations: [{ ...aclOf('odd', sentences[0]!), ...change }],
       });
       broker.record(`made with ${JSON.stringify(change)}`, failure ?? Results[0].ErrorCode);
     }
     const own = { ...anyAcl, Principal: `User:${broker.named('filtered')}` };
-    const sorted = (list) =>
+    const sorted = (list: readonly AclResource[] | null) =>
       (list ?? [])
         .map((each) => `${each.ResourceType} ${each.ResourcePatternType} ${each.ResourceName}`)
         .sort()

@@ -1,10 +1,10 @@
 // 200 random ACL sets: which topics their user sees, and which operations are allowed on each.
 import { seededRandom } from '../../../seeded-random.ts';
 import { newTopic } from '../../kafka-protocol/topics.ts';
-import { asUser } from '../users.ts';
+import { asUser, type GuardedBroker } from '../users.ts';
 
-export async function sendRequests(broker) {
-  const topics = [];
+export async function sendRequests(broker: GuardedBroker) {
+  const topics: string[] = [];
   for (const name of ['a', 'ab', 'abc', 'b']) topics.push((await newTopic(broker, name)).topic);
   const { pick } = seededRandom(1);
   const words = [

@@ -1,10 +1,14 @@
 // The responses to a client that has not authenticated.
-const handshake = (Mechanism: string) => ['SASLHandshake', 1, { Mechanism }];
-const say = (text: string) => ['SASLAuthenticate', 2, { SASLAuthBytes: btoa(text) }];
-const scram = handshake('SCRAM-SHA-256');
-const metadata = ['Metadata', 12, { Topics: [] }];
+import type { GuardedBroker } from '../users.ts';
 
-const conversations = {
+type Request = [api: string, version: number, body?: object];
+
+const handshake = (Mechanism: string): Request => ['SASLHandshake', 1, { Mechanism }];
+const say = (text: string): Request => ['SASLAuthenticate', 2, { SASLAuthBytes: btoa(text) }];
+const scram = handshake('SCRAM-SHA-256');
+const metadata: Request = ['Metadata', 12, { Topics: [] }];
+
+const conversations: Record<string, Request[]> = {
   'versions, then metadata': [['ApiVersions', 0], metadata],
   'a mechanism that is not offered': [handshake('PLAIN'), metadata],
   'no handshake': [say('n,,n=x,r=y')],
@@ -15,7 +19,7 @@ const conversations = {
   'an unknown user': [scram, say('n,,n=x,r=y')],
 };
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: GuardedBroker) {
   for (const [name, requests] of Object.entries(conversations)) {
     const client = broker.saslClient();
     const outcomes = [];

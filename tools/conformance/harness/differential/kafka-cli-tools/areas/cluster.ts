@@ -1,5 +1,7 @@
+import type { RecordingCliRunner } from '../recording-cli-runner.ts';
+
 /** The cluster and its nodes, security, metrics of clients. */
-export async function sendRequests(tools) {
+export async function sendRequests(tools: RecordingCliRunner) {
   // docs/reference/protocol-coverage.md covers the rest of the output of these two tools.
   await tools.compare('versions', 'kafka-broker-api-versions', { only: /ADDRESS|Produce|Metadata/ });
   await tools.compare('id', 'kafka-cluster cluster-id --bootstrap-server ADDRESS', { addressed: false });

@@ -1,7 +1,8 @@
 import { until } from '../../../process.ts';
+import type { RecordingCliRunner } from '../recording-cli-runner.ts';
 
 /** Groups, their offsets, transactions. */
-export async function sendRequests(tools) {
+export async function sendRequests(tools: RecordingCliRunner) {
   const topic = 'tool-grouped';
   const group = 'tool-group';
   await tools.compare('topic', `kafka-topics --create --topic ${topic} --partitions 1`);

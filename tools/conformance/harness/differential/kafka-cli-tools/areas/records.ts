@@ -1,5 +1,7 @@
+import type { RecordingCliRunner } from '../recording-cli-runner.ts';
+
 /** Records written, read, counted and deleted. */
-export async function sendRequests(tools) {
+export async function sendRequests(tools: RecordingCliRunner) {
   const topic = 'tool-records';
   await tools.compare('topic', `kafka-topics --create --topic ${topic} --partitions 1`);
   const keyed = '--reader-property parse.key=true --reader-property key.separator=:';

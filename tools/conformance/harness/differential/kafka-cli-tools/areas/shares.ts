@@ -1,5 +1,7 @@
+import type { RecordingCliRunner } from '../recording-cli-runner.ts';
+
 /** Share groups and their dead-letter queues. */
-export async function sendRequests(tools) {
+export async function sendRequests(tools: RecordingCliRunner) {
   const topic = 'tool-shared';
   const group = 'tool-sharers';
   const letters = 'dlq.tool-sharers';

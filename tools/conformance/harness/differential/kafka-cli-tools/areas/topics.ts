@@ -1,5 +1,7 @@
+import type { RecordingCliRunner } from '../recording-cli-runner.ts';
+
 /** Topics, their configuration, their replicas. */
-export async function sendRequests(tools) {
+export async function sendRequests(tools: RecordingCliRunner) {
   const topic = 'tool-topic';
   await tools.compare('created', `kafka-topics --create --topic ${topic} --partitions 3 --config retention.ms=3600000`);
   await tools.compare('created again', `kafka-topics --create --topic ${topic}`);

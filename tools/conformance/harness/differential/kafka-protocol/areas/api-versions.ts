@@ -1,6 +1,8 @@
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
+
 const client = { ClientSoftwareName: 'differential', ClientSoftwareVersion: '1' };
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   for (const version of [0, 3, 4, 5]) {
     const response = await broker.request('ApiVersions', version, client);
     const { ApiKeys, SupportedFeatures, FinalizedFeatures, ...rest } = response;
@@ -10,7 +12,7 @@ export async function sendRequests(broker) {
     broker.record('supported features', SupportedFeatures);
     broker.record('finalized features', FinalizedFeatures);
   }
-  const versions = (title: string, version: number, more) =>
+  const versions = (title: string, version: number, more: object) =>
     broker.compareError(title, 'ApiVersions', version, { ...client, ...more });
   await versions('an empty client name', 3, { ClientSoftwareName: '' });
   await versions('a blank client version', 3, { ClientSoftwareVersion: ' ' });

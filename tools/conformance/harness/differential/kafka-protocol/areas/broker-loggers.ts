@@ -1,9 +1,11 @@
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
+
 const loggers = 8;
 const set = 0;
 const unset = 1;
 const append = 2;
 const subtract = 3;
-const root = (Value, Op = set) => ({ Name: 'root', Op, Value });
+const root = (Value: string | null, Op = set) => ({ Name: 'root', Op, Value });
 
 const changes = {
   'no change': [],
@@ -20,9 +22,11 @@ const changes = {
   'a valid and an invalid change': [root('WARN'), { Name: 'no.such.logger', Op: set, Value: 'WARN' }],
 };
 
-export async function sendRequests(broker) {
-  const resource = (name: string, more) => ({ Resources: [{ ResourceType: loggers, ResourceName: name, ...more }] });
-  const alter = (title: string, name: string, Configs, ValidateOnly = false) =>
+export async function sendRequests(broker: RecordingKafkaClient) {
+  const resource = (name: string, more: object) => ({
+    Resources: [{ ResourceType: loggers, ResourceName: name, ...more }],
+  });
+  const alter = (title: string, name: string, Configs: readonly object[], ValidateOnly = false) =>
     broker.compare(title, 'IncrementalAlterConfigs', 1, { ...resource(name, { Configs }), ValidateOnly });
   const describe = (title: string, name: string) =>
     broker.compare(title, 'DescribeConfigs', 4, {

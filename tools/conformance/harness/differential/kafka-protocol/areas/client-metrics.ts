@@ -1,8 +1,11 @@
+import type { KmsgUuid } from '../kmsg-responses.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
+
 const clientMetrics = 16;
 
 /** Client metrics subscriptions, and the errors for pushes at the wrong time (KIP-714). */
-export async function sendRequests(broker) {
-  const set = (name: string, configs) =>
+export async function sendRequests(broker: RecordingKafkaClient) {
+  const set = (name: string, configs: Record<string, string>) =>
     broker.request('IncrementalAlterConfigs', 1, {
       Resources: [
         {
@@ -12,7 +15,7 @@ export async function sendRequests(broker) {
         },
       ],
     });
-  const subscribe = async (title: string, ClientInstanceID) => {
+  const subscribe = async (title: string, ClientInstanceID: KmsgUuid) => {
     const response = await broker.request('GetTelemetrySubscriptions', 0, { ClientInstanceID });
     // The subscription ID differs between servers.
     broker.record(title, {
@@ -22,8 +25,8 @@ export async function sendRequests(broker) {
     });
     return response;
   };
-  const noInstanceId = Array(16).fill(0);
-  const push = (title: string, body) => broker.compare(title, 'PushTelemetry', 0, { Metrics: '', ...body });
+  const noInstanceId = Array<number>(16).fill(0);
+  const push = (title: string, body: object) => broker.compare(title, 'PushTelemetry', 0, { Metrics: '', ...body });
 
   const initial = await subscribe('nothing is wanted', noInstanceId);
   await subscribe('requested again at once', initial.ClientInstanceID);

@@ -1,11 +1,13 @@
 import { recordBatch } from '../record-batch.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { newTopic, store } from '../topics.ts';
 
 const brokers = 1;
 const controllers = 2;
 
-export async function sendRequests(broker) {
-  const describe = (title: string, version: number, body) => broker.compare(title, 'DescribeCluster', version, body);
+export async function sendRequests(broker: RecordingKafkaClient) {
+  const describe = (title: string, version: number, body: object) =>
+    broker.compare(title, 'DescribeCluster', version, body);
   for (const version of [0, 1, 2]) await describe(`brokers in version ${version}`, version, { EndpointType: brokers });
   await describe('controllers', 1, { EndpointType: controllers });
   await describe('an unknown kind of endpoint', 1, { EndpointType: 9 });
@@ -32,11 +34,11 @@ export async function sendRequests(broker) {
   await unregister('unregister an unknown broker', 77);
 }
 
-async function logDirs(broker) {
+async function logDirs(broker: RecordingKafkaClient) {
   const { topic } = await newTopic(broker, 'on-disk', { partitions: 2 });
   await store(broker, topic, recordBatch(['a']));
   const none = broker.named('none');
-  const describe = (title: string, version: number, topics) =>
+  const describe = (title: string, version: number, topics: readonly object[] | null) =>
     broker.compare(title, 'DescribeLogDirs', version, { Topics: topics });
   const some = [{ Topic: topic, Partitions: [0, 1, 7] }];
   for (const version of [1, 2, 3, 4, 5]) await describe(`log directories in version ${version}`, version, some);
@@ -62,7 +64,7 @@ async function logDirs(broker) {
   await place('unknown, of an unknown topic', '/nowhere', [0], none);
 }
 
-async function features(broker) {
+async function features(broker: RecordingKafkaClient) {
   const update = (title: string, name: string, level: number, upgradeType = 1, more = {}) =>
     broker.compare(title, 'UpdateFeatures', 1, {
       TimeoutMillis: 5_000,

@@ -1,3 +1,4 @@
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { newTopic } from '../topics.ts';
 
 const topics = 2;
@@ -52,9 +53,9 @@ const values = {
   },
 };
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const { topic } = await newTopic(broker, 'valued');
-  const name = { [topics]: topic, [brokers]: '', [clientMetrics]: 'mine', [groups]: 'mine' };
+  const name: Record<string, string> = { [topics]: topic, [brokers]: '', [clientMetrics]: 'mine', [groups]: 'mine' };
   for (const [type, keys] of Object.entries(values)) {
     for (const [key, texts] of Object.entries(keys)) {
       for (const text of texts) {
@@ -71,11 +72,11 @@ export async function sendRequests(broker) {
   await kept(broker);
 }
 
-async function kept(broker) {
+async function kept(broker: RecordingKafkaClient) {
   const given = [
     [groups, 'consumer.session.timeout.ms', '50000'],
     [clientMetrics, 'metrics', 'a,b'],
-  ];
+  ] as const;
   for (const [type, key, value] of given) {
     const resource = { ResourceType: type, ResourceName: broker.named('kept') };
     const Configs = [{ Name: key, Op: 0, Value: value }];
@@ -88,7 +89,7 @@ async function kept(broker) {
 }
 
 /** Waits for a config value, because Kafka responds before its broker has applied the change. */
-async function eventually(broker, described, value) {
+async function eventually(broker: RecordingKafkaClient, described: object, value: string) {
   for (let attempt = 0; attempt < 100; attempt++) {
     const { Resources } = await broker.request('DescribeConfigs', 4, described);
     if (Resources[0].Configs.some((config) => config.Value === value)) return;

@@ -1,3 +1,4 @@
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { newTopic } from '../topics.ts';
 
 const topics = 2;
@@ -11,7 +12,7 @@ const brokerKeys = [
   ...['broker.rack', 'compression.type', 'log.cleaner.threads'],
 ];
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const { topic } = await newTopic(broker, 'configured', { configs: { 'retention.ms': '5000' } });
   const none = broker.named('none');
   const describe = (title: string, type: number, name: string, keys: string[] | null = null, more = {}) =>
@@ -49,8 +50,8 @@ const changes = {
   'an unknown operation': ['retention.ms', 9, '1'],
 };
 
-async function altered(broker, topic: string, none) {
-  const alter = (title: string, name: string, configs, type = topics) =>
+async function altered(broker: RecordingKafkaClient, topic: string, none: string) {
+  const alter = (title: string, name: string, configs: readonly object[], type = topics) =>
     broker.compare(title, 'IncrementalAlterConfigs', 1, {
       Resources: [{ ResourceType: type, ResourceName: name, Configs: configs }],
     });

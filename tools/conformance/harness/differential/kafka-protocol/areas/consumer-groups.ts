@@ -1,13 +1,16 @@
 import { joining, newGroup } from '../groups.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { newTopic } from '../topics.ts';
+
+type Heartbeat = (title: string, fields: object) => Promise<unknown>;
 
 const joins = { MemberEpoch: 0, RebalanceTimeoutMillis: 10_000, SubscribedTopicNames: ['x'], Topics: [] };
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const { topic, topicId } = await newTopic(broker, 'consumed', { partitions: 2 });
   const reads = { ...joins, SubscribedTopicNames: [topic] };
   const group = await newGroup(broker, 'consumers');
-  const beat = (title: string, more, version = 1) =>
+  const beat = (title: string, more: object, version = 1) =>
     broker.compare(title, 'ConsumerGroupHeartbeat', version, { Group: group, MemberID: 'a', ...more });
   await senseless(beat);
   await beat('an unknown group', { MemberEpoch: 3 });
@@ -32,7 +35,7 @@ export async function sendRequests(broker) {
   await upgrade(broker, reads);
 }
 
-async function senseless(beat) {
+async function senseless(beat: Heartbeat) {
   await beat('an empty group', { ...joins, Group: '' });
   await beat('an empty member', { ...joins, MemberID: '' });
   await beat('an empty instance', { ...joins, InstanceID: '' });
@@ -47,8 +50,8 @@ async function senseless(beat) {
   await beat('a pattern that looks ahead', { ...joins, SubscribedTopicRegex: 'a(?=b)' });
 }
 
-async function described(broker, group) {
-  const describe = (title: string, version: number, Groups) =>
+async function described(broker: RecordingKafkaClient, group: string) {
+  const describe = (title: string, version: number, Groups: readonly string[]) =>
     broker.compare(title, 'ConsumerGroupDescribe', version, { Groups });
   await describe('described', 1, [group]);
   await describe('described in version 0', 0, [group]);
@@ -57,8 +60,8 @@ async function described(broker, group) {
   await broker.compare('described as a classic one', 'DescribeGroups', 5, { Groups: [group] });
 }
 
-async function offsets(broker, { group, topic }) {
-  const commit = (title: string, more, version = 9) =>
+async function offsets(broker: RecordingKafkaClient, { group, topic }: { group: string; topic: string }) {
+  const commit = (title: string, more?: object, version = 9) =>
     broker.compare(title, 'OffsetCommit', version, {
       Group: group,
       Generation: 2,
@@ -72,7 +75,7 @@ async function offsets(broker, { group, topic }) {
   await commit('committed in a later epoch', { Generation: 3 });
   await commit('committed by an unknown member', { MemberID: 'x' });
   await commit('committed by nobody', { Generation: -1, MemberID: '' });
-  const fetch = (title: string, more) =>
+  const fetch = (title: string, more?: object) =>
     broker.compare(title, 'OffsetFetch', 9, {
       Groups: [{ Group: group, MemberID: 'a', MemberEpoch: 2, Topics: [{ Topic: topic, Partitions: [0] }], ...more }],
     });
@@ -86,16 +89,16 @@ async function offsets(broker, { group, topic }) {
   });
 }
 
-async function classicRequests(broker, group) {
+async function classicRequests(broker: RecordingKafkaClient, group: string) {
   const member = { Group: group, Generation: 2, MemberID: 'a' };
   await broker.compare('a classic heartbeat', 'Heartbeat', 4, member);
   await broker.compare('a classic sync', 'SyncGroup', 4, { ...member, GroupAssignment: [] });
   await broker.compare('a classic member of another type', 'JoinGroup', 5, joining(group, { ProtocolType: 'connect' }));
 }
 
-async function staticMembers(broker, reads) {
+async function staticMembers(broker: RecordingKafkaClient, reads: object) {
   const group = await newGroup(broker, 'static-consumers');
-  const beat = (title: string, MemberID: string, more) =>
+  const beat = (title: string, MemberID: string, more: object) =>
     broker.compare(title, 'ConsumerGroupHeartbeat', 1, { Group: group, MemberID, InstanceID: 'i', ...more });
   await beat('static', 's1', reads);
   await beat('static: while the first is there', 's2', reads);
@@ -107,12 +110,12 @@ async function staticMembers(broker, reads) {
 }
 
 /** A classic group is upgraded when its first KIP-848 member joins, and downgraded when the last one leaves. */
-async function upgrade(broker, reads) {
+async function upgrade(broker: RecordingKafkaClient, reads: object) {
   const group = await newGroup(broker, 'upgraded');
   const { MemberID: id } = await broker.request('JoinGroup', 5, joining(group));
   await broker.request('JoinGroup', 5, joining(group, { MemberID: id }));
   const classic = { Group: group, Generation: 1, MemberID: id };
-  const beat = (title: string, more) => broker.compare(title, 'Heartbeat', 4, { ...classic, ...more });
+  const beat = (title: string, more?: object) => broker.compare(title, 'Heartbeat', 4, { ...classic, ...more });
   await broker.compare('upgraded', 'ConsumerGroupHeartbeat', 1, { Group: group, MemberID: 'n', ...reads });
   await beat('upgraded: the classic member has to join again');
   await beat('upgraded: another generation', { Generation: 7 });

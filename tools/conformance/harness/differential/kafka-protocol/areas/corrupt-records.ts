@@ -1,4 +1,5 @@
 import { recordBatch } from '../record-batch.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { newTopic, recordsTo } from '../topics.ts';
 
 const good = recordBatch(['a', 'b']);
@@ -31,12 +32,12 @@ const corruptions = {
   'of 1970': recordBatch(['a'], { firstTimestamp: 0 }),
 };
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const { topic } = await newTopic(broker, 'corrupt', { partitions: Object.keys(corruptions).length });
   for (const [partition, [title, bytes]] of Object.entries(corruptions).entries())
     await broker.compare(title, 'Produce', 9, recordsTo(topic, bytes, { partition }));
 
-  const produce = (title: string, version: number, body) => broker.compare(title, 'Produce', version, body);
+  const produce = (title: string, version: number, body: object) => broker.compare(title, 'Produce', version, body);
   const other = (await newTopic(broker, 'whole')).topic;
   await produce('good', 9, recordsTo(other, good));
   await produce('good, acknowledged by the leader', 9, recordsTo(other, good, { acks: 1 }));
@@ -46,7 +47,7 @@ export async function sendRequests(broker) {
   await produce('version 3', 3, recordsTo(other, good));
   await produce('version 7', 7, recordsTo(other, good));
   await produce('nothing', 9, { Acks: -1, TimeoutMillis: 5_000, Topics: [] });
-  const [{ Partitions: one }] = recordsTo(other, good).Topics;
+  const { Partitions: one } = recordsTo(other, good).Topics[0]!;
   const twice = [{ Topic: other, Partitions: [...one, ...one] }];
   await produce('one partition twice', 9, { Acks: -1, TimeoutMillis: 5_000, Topics: twice });
 }

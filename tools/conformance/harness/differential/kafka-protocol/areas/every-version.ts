@@ -1,5 +1,6 @@
 import { until } from '../../../process.ts';
 import { plainRequests } from '../plain-requests.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 
 /** No API begins above this version. */
 const firstVersionMax = 4;
@@ -8,14 +9,15 @@ const unsupportedVersion = 35;
 /** APIs whose responses describe the broker itself, so only the error code is compared. */
 const ofItself = ['ApiVersions', 'DescribeQuorum', 'GetTelemetrySubscriptions', 'ListGroups'];
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   for (const [api, body] of Object.entries(await plainRequests(broker))) await everyVersion(broker, api, body);
 }
 
-const isResponding = async (broker) => (await broker.request('ApiVersions', 0)).failure === undefined;
+const isResponding = async (broker: RecordingKafkaClient) =>
+  (await broker.request('ApiVersions', 0)).failure === undefined;
 
 /** Sends the request in every supported version and in the unsupported versions next to them. */
-async function everyVersion(broker, api: string, body) {
+async function everyVersion(broker: RecordingKafkaClient, api: string, body: object) {
   let isServed = false;
   for (let version = 0; ; version += 1) {
     const response = await broker.request(api, version, body);

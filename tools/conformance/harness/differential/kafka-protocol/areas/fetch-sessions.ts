@@ -1,19 +1,19 @@
 // Incremental fetch sessions (KIP-227): creation, continuation and closing.
 import { recordBatch } from '../record-batch.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { fetching, newTopic, store } from '../topics.ts';
 
-export async function sendRequests(broker) {
-  const [one, other] = [await newTopic(broker, 'in-session'), await newTopic(broker, 'in-session-too')].map(
-    ({ topic }) => topic,
-  );
+export async function sendRequests(broker: RecordingKafkaClient) {
+  const { topic: one } = await newTopic(broker, 'in-session');
+  const { topic: other } = await newTopic(broker, 'in-session-too');
   for (const topic of [one, other]) await store(broker, topic, recordBatch(['x']));
   let session = 0;
   /** `offsets` has the fetch offset of each topic to include in the request. */
   const fetch = async (
     title: string,
     SessionEpoch: number,
-    offsets = {},
-    { forgotten = [] as string[], version = 12 } = {},
+    offsets: Record<string, number> = {},
+    { forgotten = [], version = 12 }: { forgotten?: string[]; version?: number } = {},
   ) => {
     const response = await broker.request('Fetch', version, {
       ...fetching({}, 0, { SessionID: session, SessionEpoch }),

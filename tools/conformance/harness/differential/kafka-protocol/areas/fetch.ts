@@ -1,4 +1,5 @@
 import { recordBatch } from '../record-batch.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { fetching, newTopic, offsetOf, store } from '../topics.ts';
 
 const unknownId = Array.from({ length: 16 }, () => 7);
@@ -6,10 +7,10 @@ const batches = 5;
 const perBatch = 3;
 const end = batches * perBatch;
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const { topic, topicId } = await newTopic(broker, 'fetched');
   for (let batch = 0; batch < batches; batch += 1)
-    await store(broker, topic, recordBatch(Array(perBatch).fill('x'.repeat(1_000))));
+    await store(broker, topic, recordBatch(Array<string>(perBatch).fill('x'.repeat(1_000))));
 
   const fetch = async (
     title: string,
@@ -19,7 +20,8 @@ export async function sendRequests(broker) {
     const response = await broker.request('Fetch', version, fetching(of, offset, more));
     for (const { Partitions } of response.Topics ?? [])
       // The timestamps in the batches differ between servers, so only the size is compared.
-      for (const each of Partitions) each.RecordBatches = Buffer.from(each.RecordBatches ?? '', 'base64').length;
+      for (const each of Partitions)
+        Object.assign(each, { RecordBatches: Buffer.from(each.RecordBatches ?? '', 'base64').length });
     broker.record(title, response);
   };
   await fetch('from the start', 0);
@@ -53,13 +55,19 @@ export async function sendRequests(broker) {
 }
 
 /** Incremental fetches (KIP-227): of sessions that do not exist. */
-async function sessions(fetch) {
+async function sessions(
+  fetch: (title: string, offset: number, more?: { SessionID: number; SessionEpoch: number }) => Promise<void>,
+) {
   await fetch('an unknown session', 0, { SessionID: 77, SessionEpoch: 3 });
   await fetch('a later epoch of no session', 0, { SessionID: 0, SessionEpoch: 3 });
   await fetch('the end of an unknown session', 0, { SessionID: 77, SessionEpoch: -1 });
 }
 
-async function deleted(broker, topic: string, fetch) {
+async function deleted(
+  broker: RecordingKafkaClient,
+  topic: string,
+  fetch: (title: string, offset: number, more?: { SessionID: number; SessionEpoch: number }) => Promise<void>,
+) {
   const remove = (title: string, offset: number, partition = 0, name = topic) =>
     broker.compare(title, 'DeleteRecords', 2, {
       TimeoutMillis: 5_000,

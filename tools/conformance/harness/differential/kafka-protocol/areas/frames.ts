@@ -1,4 +1,5 @@
 import { exchange } from '../exchange.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 
 const bytes = (hex: string) => Buffer.from(hex.replaceAll(' ', ''), 'hex');
 const hexOf = (number: number, digits: number) => number.toString(16).padStart(digits, '0');
@@ -70,11 +71,13 @@ const errorDigits = 12;
 /** APIs that only controllers serve, or that Kafka 4 has removed. */
 const notForClients = [4, 5, 6, 7, 52, 53, 54, 55, 56, 58, 59, 62, 63, 67, 70, 73, 82];
 
-export async function sendRequests(broker) {
-  const responses = (named) =>
-    Promise.all(Object.entries(named).map(async ([name, frame]) => [name, await exchange(broker.address, frame)]));
+export async function sendRequests(broker: RecordingKafkaClient) {
+  const responses = (named: Record<string, Buffer>) =>
+    Promise.all(
+      Object.entries(named).map(async ([name, frame]) => [name, await exchange(broker.address, frame)] as const),
+    );
   for (const [title, response] of await responses(frames)) broker.record(title, response);
   for (const [title, response] of await responses(versions)) broker.record(title, response.slice(0, errorDigits));
-  const inner = notForClients.map((key) => [`api ${key}`, frame(key, 0, `${noClient} 0000000000000000`)]);
+  const inner = notForClients.map((key) => [`api ${key}`, frame(key, 0, `${noClient} 0000000000000000`)] as const);
   for (const [title, response] of await responses(Object.fromEntries(inner))) broker.record(title, response);
 }

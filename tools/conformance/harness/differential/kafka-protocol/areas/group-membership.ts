@@ -1,9 +1,11 @@
-import { joining, newGroup, noPartitions, subscription } from '../groups.ts';
+import { joining, newGroup, noPartitions, subscription, type GroupMember } from '../groups.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const group = await newGroup(broker, 'g');
   await coordinators(broker, group);
-  const join = (title: string, more, version = 5) => broker.compare(title, 'JoinGroup', version, joining(group, more));
+  const join = (title: string, more?: object, version = 5) =>
+    broker.compare(title, 'JoinGroup', version, joining(group, more));
   await join('a session too short', { SessionTimeoutMillis: 10 });
   await join('a session too long', { SessionTimeoutMillis: 1e8 });
   await join('an empty group', { Group: '' });
@@ -15,7 +17,7 @@ export async function sendRequests(broker) {
   const { Generation: generation } = await join('joined', { MemberID: id });
 
   const member = { Group: group, Generation: generation, MemberID: id };
-  const beat = (title: string, more) => broker.compare(title, 'Heartbeat', 4, { ...member, ...more });
+  const beat = (title: string, more?: object) => broker.compare(title, 'Heartbeat', 4, { ...member, ...more });
   await beat('heartbeat: before the assignment');
   await assigned(broker, member);
   await beat('heartbeat');
@@ -27,7 +29,7 @@ export async function sendRequests(broker) {
   await join('another type', { ProtocolType: 'connect' });
   await join('another protocol', { Protocols: [{ Name: 'other', Metadata: subscription }] });
 
-  const leave = (title: string, version: number, body) =>
+  const leave = (title: string, version: number, body: object) =>
     broker.compare(title, 'LeaveGroup', version, { Group: group, ...body });
   await leave('left by unknown members', 4, { Members: [{ MemberID: 'x' }, { MemberID: '', InstanceID: 'i' }] });
   await leave('left by nobody', 4, { Members: [] });
@@ -38,8 +40,9 @@ export async function sendRequests(broker) {
   await staticMembers(broker);
 }
 
-async function coordinators(broker, group) {
-  const find = (title: string, version: number, body) => broker.compare(title, 'FindCoordinator', version, body);
+async function coordinators(broker: RecordingKafkaClient, group: string) {
+  const find = (title: string, version: number, body: object) =>
+    broker.compare(title, 'FindCoordinator', version, body);
   await find('coordinators of two', 4, { CoordinatorType: 0, CoordinatorKeys: [group, ''] });
   await find('coordinators of nobody', 4, { CoordinatorType: 0, CoordinatorKeys: [] });
   await find('coordinator, one', 2, { CoordinatorType: 0, CoordinatorKey: group });
@@ -49,10 +52,11 @@ async function coordinators(broker, group) {
   await find('coordinator of a share group', 6, { CoordinatorType: 2, CoordinatorKeys: ['no share key'] });
 }
 
-async function assigned(broker, member) {
+async function assigned(broker: RecordingKafkaClient, member: GroupMember) {
   const assignment = [{ MemberID: member.MemberID, MemberAssignment: noPartitions }];
   const consistent = { ProtocolType: 'consumer', Protocol: 'range', GroupAssignment: assignment };
-  const sync = (title: string, more) => broker.compare(title, 'SyncGroup', 5, { ...member, ...consistent, ...more });
+  const sync = (title: string, more?: object) =>
+    broker.compare(title, 'SyncGroup', 5, { ...member, ...consistent, ...more });
   await sync('sync: a later generation', { Generation: member.Generation + 5 });
   await sync('sync: another protocol', { Protocol: 'other' });
   await sync('sync: another type', { ProtocolType: 'other' });
@@ -61,9 +65,9 @@ async function assigned(broker, member) {
   await sync('sync: again', { GroupAssignment: [] });
 }
 
-async function staticMembers(broker) {
+async function staticMembers(broker: RecordingKafkaClient) {
   const group = await newGroup(broker, 'static');
-  const join = (title: string, more) => broker.compare(title, 'JoinGroup', 9, joining(group, more));
+  const join = (title: string, more: object) => broker.compare(title, 'JoinGroup', 9, joining(group, more));
   const instance = { InstanceID: 'one' };
   const { MemberID: id, Generation: generation } = await join('static', instance);
   const sync = { Group: group, Generation: generation, MemberID: id, ...instance, GroupAssignment: [] };

@@ -1,16 +1,23 @@
 import { until } from '../../../process.ts';
 import { newGroup, stableGroup } from '../groups.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { newTopic } from '../topics.ts';
 
 const outside = { Generation: -1, MemberID: '' };
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const member = await stableGroup(broker, 'committing');
   const { topic } = await newTopic(broker, 'committed');
   const none = broker.named('none');
   const commit = (
     title: string,
-    { as = member, version = 8, to = topic, partition = 0, ...more }: { as?: object; [field: string]: unknown } = {},
+    {
+      as = member,
+      version = 8,
+      to = topic,
+      partition = 0,
+      ...more
+    }: { as?: object; version?: number; [field: string]: unknown } = {},
   ) => {
     const offset = { Partition: partition, Offset: 5, LeaderEpoch: -1, Metadata: 'hi', ...more };
     const topics = [{ Topic: to, Partitions: [offset] }];
@@ -30,7 +37,7 @@ export async function sendRequests(broker) {
   for (const version of [2, 5, 7, 9]) await commit(`in version ${version}`, { version });
   await fetched(broker, member.Group, topic);
 
-  const remove = (title: string, group, topics) =>
+  const remove = (title: string, group: string, topics: readonly object[]) =>
     broker.compare(title, 'OffsetDelete', 0, { Group: group, Topics: topics });
   const both = [{ Topic: topic, Partitions: [{ Partition: 0 }, { Partition: 9 }] }];
   await remove('deleted in use', member.Group, both);
@@ -43,9 +50,9 @@ export async function sendRequests(broker) {
   await afterTheirTopic(broker);
 }
 
-async function fetched(broker, group, topic: string) {
+async function fetched(broker: RecordingKafkaClient, group: string, topic: string) {
   const none = broker.named('none');
-  const fetch = (title: string, version: number, body) => broker.compare(title, 'OffsetFetch', version, body);
+  const fetch = (title: string, version: number, body: object) => broker.compare(title, 'OffsetFetch', version, body);
   const some = [
     { Topic: topic, Partitions: [0, 3] },
     { Topic: none, Partitions: [0] },
@@ -63,7 +70,7 @@ async function fetched(broker, group, topic: string) {
   await fetch('fetched, only stable', 7, { Group: group, Topics: null, RequireStable: true });
 }
 
-async function afterTheirTopic(broker) {
+async function afterTheirTopic(broker: RecordingKafkaClient) {
   const group = await newGroup(broker, 'left-behind');
   const { topic } = await newTopic(broker, 'gone');
   const offset = { Partition: 0, Offset: 7, LeaderEpoch: -1 };

@@ -1,5 +1,6 @@
 // Sends the requests of each group protocol to a group of each type, and compares what becomes of the group.
 import { joining, newGroup, noPartitions } from '../groups.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { newTopic } from '../topics.ts';
 
 /** Member IDs. Kafka requires UUIDs in share groups. */
@@ -9,7 +10,7 @@ const intruder = 'AAAAAAAAAAAAAAAAAAAAAg';
 const withUserData = Buffer.from('\0\0\0\0\0\0\0\0\0\x01u', 'latin1').toString('base64');
 const withEmptyUserData = Buffer.alloc(10).toString('base64');
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const { topic } = await newTopic(broker, 'group-types');
   const requests = requestsOf(broker, topic);
   let count = 0;
@@ -21,7 +22,7 @@ export async function sendRequests(broker) {
       await create(group);
       const { ErrorCode } = await send(group, intruder);
       const { Groups } = await broker.request('ListGroups', 5, {});
-      const types = Groups.filter(({ Group }) => Group === group).map(({ GroupType }) => GroupType);
+      const types = Groups!.filter(({ Group }) => Group === group).map(({ GroupType }) => GroupType);
       broker.record(`${request} to ${type} group`, { ErrorCode, types: types.join() });
       // A later area lists the streams groups.
       for (const member of [owner, intruder]) await requests['streams heartbeat'](group, member, -1);
@@ -30,7 +31,7 @@ export async function sendRequests(broker) {
   }
 }
 
-function requestsOf(broker, topic: string) {
+function requestsOf(broker: RecordingKafkaClient, topic: string) {
   const subtopology = {
     SubtopologyID: '0',
     SourceTopics: [topic],
@@ -41,7 +42,7 @@ function requestsOf(broker, topic: string) {
     CopartitionGroups: [],
   };
   return {
-    'consumer heartbeat': (Group, MemberID, MemberEpoch = 0) =>
+    'consumer heartbeat': (Group: string, MemberID: string, MemberEpoch = 0) =>
       broker.request('ConsumerGroupHeartbeat', 1, {
         Group,
         MemberID,
@@ -50,9 +51,9 @@ function requestsOf(broker, topic: string) {
         SubscribedTopicNames: ['x'],
         Topics: [],
       }),
-    'share heartbeat': (GroupID, MemberID, MemberEpoch = 0) =>
+    'share heartbeat': (GroupID: string, MemberID: string, MemberEpoch = 0) =>
       broker.request('ShareGroupHeartbeat', 1, { GroupID, MemberID, MemberEpoch, SubscribedTopicNames: ['x'] }),
-    'streams heartbeat': (Group, MemberID: string, MemberEpoch = 0) =>
+    'streams heartbeat': (Group: string, MemberID: string, MemberEpoch = 0) =>
       broker.request('StreamsGroupHeartbeat', 0, {
         Group,
         MemberID,
@@ -64,19 +65,19 @@ function requestsOf(broker, topic: string) {
         WarmupTasks: [],
         Topology: MemberEpoch === 0 ? { Epoch: 0, Subtopologies: [subtopology] } : null,
       }),
-    'share offsets': (GroupID) =>
+    'share offsets': (GroupID: string) =>
       broker.request('AlterShareGroupOffsets', 0, {
         GroupID,
         Topics: [{ Topic: topic, Partitions: [{ Partition: 0, StartOffset: 0 }] }],
       }),
-    'join of an unknown member': (group, MemberID) =>
+    'join of an unknown member': (group: string, MemberID: string) =>
       broker.request('JoinGroup', 5, joining(group, { MemberID, ProtocolType: 'other' })),
   };
 }
 
-function groupsOf(broker, requests) {
-  const joined = (Group) => broker.request('JoinGroup', 3, joining(Group));
-  const classic = (MemberAssignment: string) => async (Group) => {
+function groupsOf(broker: RecordingKafkaClient, requests: ReturnType<typeof requestsOf>) {
+  const joined = (Group: string) => broker.request('JoinGroup', 3, joining(Group));
+  const classic = (MemberAssignment: string) => async (Group: string) => {
     const { MemberID, Generation } = await joined(Group);
     await broker.request('SyncGroup', 4, {
       Group,
@@ -85,16 +86,16 @@ function groupsOf(broker, requests) {
       GroupAssignment: [{ MemberID, MemberAssignment }],
     });
   };
-  const groups = {
+  const groups: Record<string, (group: string) => Promise<unknown>> = {
     'a classic': classic(noPartitions),
     'a custom classic': classic(withUserData),
     'an empty-user-data classic': classic(withEmptyUserData),
     'an unsynced classic': joined,
   };
-  for (const type of ['consumer', 'share', 'streams']) {
+  for (const type of ['consumer', 'share', 'streams'] as const) {
     const heartbeat = requests[`${type} heartbeat`];
-    groups[`a ${type}`] = (group) => heartbeat(group, owner);
-    groups[`an empty ${type}`] = async (group) => {
+    groups[`a ${type}`] = (group: string) => heartbeat(group, owner);
+    groups[`an empty ${type}`] = async (group: string) => {
       await heartbeat(group, owner);
       await heartbeat(group, owner, -1);
     };

@@ -1,13 +1,14 @@
 import { newGroup } from '../groups.ts';
 import { producerIds } from '../producer-ids.ts';
 import { recordBatch } from '../record-batch.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { fetching, newTopic, offsetOf, recordsTo } from '../topics.ts';
 
 /** 64-bit values that a JavaScript number cannot hold. */
 const values = { 'Long.MAX': 2n ** 63n - 1n, '2^53 + 1': 2n ** 53n + 1n, 'Long.MIN': -(2n ** 63n) };
 const nanoseconds = 1_700_000_000_000_000_000;
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const { topic } = await newTopic(broker, 'large');
   await timestamps(broker, topic);
   const group = await newGroup(broker, 'large');
@@ -17,7 +18,7 @@ export async function sendRequests(broker) {
     await broker.compare(`commit ${name}`, 'OffsetCommit', 8, { Group: group, Generation: -1, Topics: offsets });
     await broker.compare(`committed ${name}`, 'OffsetFetch', 7, { Group: group, Topics: null });
     const fetch = fetching({ Topic: topic }, 0);
-    Object.assign(fetch.Topics[0].Partitions[0], { LogStartOffset: value });
+    Object.assign(fetch.Topics[0]!.Partitions[0]!, { LogStartOffset: value });
     await broker.compare(`fetch with log start offset ${name}`, 'Fetch', 12, fetch);
     const idempotent = { TransactionalID: null, TransactionTimeoutMillis: 1_000, ProducerID: value, ProducerEpoch: 0 };
     await broker.compareError(`idempotent producer ${name}`, 'InitProducerID', 4, idempotent);
@@ -27,7 +28,7 @@ export async function sendRequests(broker) {
   await broker.compare('offset at Long.MAX', 'ListOffsets', 8, offsetOf(topic, values['Long.MAX']));
 }
 
-async function timestamps(broker, createTimeTopic: string) {
+async function timestamps(broker: RecordingKafkaClient, createTimeTopic: string) {
   const configs = { 'message.timestamp.type': 'LogAppendTime' };
   const { topic } = await newTopic(broker, 'large-appended', { configs });
   const batches = {

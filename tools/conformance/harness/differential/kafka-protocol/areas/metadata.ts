@@ -1,12 +1,13 @@
 import { until } from '../../../process.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { newTopic } from '../topics.ts';
 
 const unknownId = Array.from({ length: 16 }, () => 7);
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const { topic, topicId } = await newTopic(broker, 'm', { partitions: 2 });
-  const named = (...names) => ({ Topics: names.map((name) => ({ Topic: name })) });
-  const metadata = (title: string, version: number, body) => broker.compare(title, 'Metadata', version, body);
+  const named = (...names: (string | null)[]) => ({ Topics: names.map((name) => ({ Topic: name })) });
+  const metadata = (title: string, version: number, body: object) => broker.compare(title, 'Metadata', version, body);
   await metadata('by name', 12, named(topic));
   await metadata('by id', 12, { Topics: [{ Topic: null, TopicID: topicId }] });
   await metadata('by name and id', 12, { Topics: [{ Topic: topic, TopicID: topicId }] });
@@ -34,9 +35,9 @@ export async function sendRequests(broker) {
 }
 
 /** DescribeTopicPartitions goes through topics in pages. */
-async function pages(broker, topic: string) {
+async function pages(broker: RecordingKafkaClient, topic: string) {
   const other = (await newTopic(broker, 'other', { partitions: 3 })).topic;
-  const describe = (title: string, names, limit: number, cursor: object | null = null) =>
+  const describe = (title: string, names: readonly string[], limit: number, cursor: object | null = null) =>
     broker.compare(title, 'DescribeTopicPartitions', 0, {
       Topics: names.map((name) => ({ Topic: name })),
       ResponsePartitionLimit: limit,

@@ -1,5 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { recordBatch } from '../record-batch.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { newTopic, offsetOf, recordsTo, store } from '../topics.ts';
 
 const start = 1_700_000_000_000;
@@ -8,10 +9,10 @@ const special = [-1, -2, -3, -4, -5, -6, -7];
 const later = [-1, 0, 1, 2, 3, 9, 10, 11, 32, 33, 1e12];
 const outOfOrder = [0, 2, 1].map((timestampDelta) => ({ value: 'a', timestampDelta }));
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const { topic } = await newTopic(broker, 'times');
   for (const ms of [0, 10, 20, 30]) await store(broker, topic, recordBatch(outOfOrder, { firstTimestamp: start + ms }));
-  const list = (title: string, version: number, ...query) =>
+  const list = (title: string, version: number, ...query: Parameters<typeof offsetOf>) =>
     broker.compare(title, 'ListOffsets', version, offsetOf(...query));
   for (const timestamp of special) await list(`${timestamp}`, 8, topic, timestamp);
   for (const ms of later) await list(`start + ${ms}`, 8, topic, start + ms);

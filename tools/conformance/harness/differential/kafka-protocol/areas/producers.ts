@@ -1,5 +1,6 @@
 import { newProducer, producerIds } from '../producer-ids.ts';
 import { recordBatch } from '../record-batch.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { newTopic, recordsTo } from '../topics.ts';
 
 /** Batches of one producer in the order they are sent: `[question, base sequence, records, epoch]`. */
@@ -24,17 +25,18 @@ const batches: [question: string, baseSequence: number, count?: number, producer
   ['long ago', 0, 1, 1],
 ];
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const { topic } = await newTopic(broker, 'idempotent', { partitions: 2 });
   await producerIds(broker);
-  const init = (title: string, more) => broker.compare(title, 'InitProducerID', 4, { ...newProducer, ...more });
+  const init = (title: string, more?: object) =>
+    broker.compare(title, 'InitProducerID', 4, { ...newProducer, ...more });
   const { ProducerID: producerId } = await init('a producer id');
-  const produce = (title: string, header, values = ['x']) =>
+  const produce = (title: string, header: object, values = ['x']) =>
     broker.compare(title, 'Produce', 9, recordsTo(topic, recordBatch(values, { producerId, ...header })));
   for (const [title, baseSequence, count = 1, producerEpoch = 0] of batches)
-    await produce(title, { baseSequence, producerEpoch }, Array(count).fill('x'));
+    await produce(title, { baseSequence, producerEpoch }, Array<string>(count).fill('x'));
 
-  const describe = (title: string, name: string, partitions) =>
+  const describe = (title: string, name: string, partitions: readonly number[]) =>
     broker.compare(title, 'DescribeProducers', 0, { Topics: [{ Topic: name, Partitions: partitions }] });
   await describe('described', topic, [0, 1, 3]);
   await describe('described: an unknown topic', broker.named('none'), [0]);

@@ -1,13 +1,16 @@
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
+
 const exact = 0;
 const byDefault = 1;
 const any = 2;
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const alice = broker.named('alice');
   const app = broker.named('app');
-  const entity = (components) => Object.entries(components).map(([Type, Name]) => ({ Type, Name }));
+  const entity = (components: Record<string, string | null>) =>
+    Object.entries(components).map(([Type, Name]) => ({ Type, Name }));
   const limit = (Key: string, Value: number) => ({ Key, Value });
-  const alter = (title: string, components, Ops, more = {}) =>
+  const alter = (title: string, components: Record<string, string | null>, Ops: readonly object[], more = {}) =>
     broker.compare(title, 'AlterClientQuotas', 1, { Entries: [{ Entity: entity(components), Ops }], ...more });
   const user = { user: alice };
   await alter('a user', user, [limit('producer_byte_rate', 1000), limit('request_percentage', 12.5)]);
@@ -26,7 +29,11 @@ export async function sendRequests(broker) {
   await broker.compare('one entity twice', 'AlterClientQuotas', 1, { Entries: [entry, entry] });
 }
 
-async function invalidRequests(alter, user, limit) {
+async function invalidRequests(
+  alter: (title: string, components: Record<string, string>, Ops: readonly object[]) => Promise<unknown>,
+  user: { user: string },
+  limit: (Key: string, Value: number) => object,
+) {
   const rate = [limit('producer_byte_rate', 1000)];
   await alter('nobody', {}, rate);
   await alter('an unknown kind', { group: 'x' }, rate);
@@ -43,8 +50,8 @@ async function invalidRequests(alter, user, limit) {
   await alter('an unknown key removed', user, [{ Key: 'no.such.key', Remove: true }]);
 }
 
-async function described(broker, { alice, app }) {
-  const describe = async (whom: string, Components, Strict = false) => {
+async function described(broker: RecordingKafkaClient, { alice, app }: { alice: string; app: string }) {
+  const describe = async (whom: string, Components: readonly object[], Strict = false) => {
     const response = await broker.request('DescribeClientQuotas', 1, { Components, Strict });
     const entries = response.Entries?.map(({ Entity, Values }) => {
       const names = Entity.map(({ Type, Name }) => `${Type}=${Name}`);
@@ -52,7 +59,11 @@ async function described(broker, { alice, app }) {
     });
     broker.record(`described: ${whom}`, { ...response, Entries: entries ?? null });
   };
-  const component = (EntityType: string, MatchType: number, Match = null) => ({ EntityType, MatchType, Match });
+  const component = (EntityType: string, MatchType: number, Match: string | null = null) => ({
+    EntityType,
+    MatchType,
+    Match,
+  });
   await describe('everything of a user', [component('user', exact, alice)]);
   await describe('a user alone', [component('user', exact, alice)], true);
   await describe('a user at a client', [component('user', exact, alice), component('client-id', exact, app)], true);

@@ -1,13 +1,15 @@
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
+
 const sha256 = 1;
 const sha512 = 2;
 const bytes = (text: string) => Buffer.from(text).toString('base64');
 
 /** Security APIs without an authorizer, SASL or tokens. SCRAM credentials can still be managed. */
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const alice = broker.named('alice');
   const bob = broker.named('bob');
-  const alter = (title: string, body) => broker.compare(title, 'AlterUserSCRAMCredentials', 0, body);
-  const describe = (title: string, names) =>
+  const alter = (title: string, body: object) => broker.compare(title, 'AlterUserSCRAMCredentials', 0, body);
+  const describe = (title: string, names: readonly string[]) =>
     broker.compare(title, 'DescribeUserSCRAMCredentials', 0, { Users: names.map((Name) => ({ Name })) });
   const credential = (Name: string, more = {}) => {
     const secrets = { Salt: bytes('salt'), SaltedPassword: bytes('salted') };

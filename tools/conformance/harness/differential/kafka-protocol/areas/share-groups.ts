@@ -1,17 +1,27 @@
 import { until } from '../../../process.ts';
 import { newGroup } from '../groups.ts';
+import type { KmsgUuid } from '../kmsg-responses.ts';
 import { recordBatch } from '../record-batch.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { newTopic, store } from '../topics.ts';
+
+/** The share group under test, and the topic that it consumes. */
+interface Place {
+  broker: RecordingKafkaClient;
+  group: string;
+  topic: string;
+  topicId: KmsgUuid;
+}
 
 /** Member IDs. Kafka requires UUIDs. */
 const first = 'AAAAAAAAAAAAAAAAAAAAAQ';
 const second = 'AAAAAAAAAAAAAAAAAAAAAg';
 const shared = 2;
 /** Formats a UUID as Kafka does; raw-client uses its bytes. */
-const textOf = (id) => Buffer.from(id).toString('base64url');
+const textOf = (id: KmsgUuid) => Buffer.from(id).toString('base64url');
 const joins = { MemberEpoch: 0, SubscribedTopicNames: ['x'] };
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const { topic, topicId } = await newTopic(broker, 'shared', { configs: { 'retention.ms': '-1' } });
   await store(broker, topic, recordBatch(['a', 'b', 'c', 'd', 'e', 'f']));
   const group = await newGroup(broker, 'sharing');
@@ -24,14 +34,14 @@ export async function sendRequests(broker) {
   await states(place);
 }
 
-async function earliest(broker, group) {
+async function earliest(broker: RecordingKafkaClient, group: string) {
   const Configs = [{ Name: 'share.auto.offset.reset', Op: 0, Value: 'earliest' }];
   await broker.request('IncrementalAlterConfigs', 1, {
     Resources: [{ ResourceType: 32, ResourceName: group, Configs }],
   });
 }
 
-async function coordinators({ broker, group, topicId }) {
+async function coordinators({ broker, group, topicId }: Place) {
   const uuid = textOf(topicId);
   const find = async (title: string, version: number, key: string) => {
     const body = { CoordinatorType: shared, CoordinatorKeys: [key] };
@@ -47,8 +57,8 @@ async function coordinators({ broker, group, topicId }) {
   await find('coordinator of no topic', 6, `${group}:x:0`);
 }
 
-async function members({ broker, group, topic }) {
-  const beat = (title: string, more) =>
+async function members({ broker, group, topic }: Place) {
+  const beat = (title: string, more: object) =>
     broker.compare(title, 'ShareGroupHeartbeat', 1, { GroupID: group, MemberID: first, ...more });
   await beat('an empty group', { ...joins, GroupID: '' });
   await beat('an empty member', { ...joins, MemberID: '' });
@@ -87,8 +97,8 @@ async function members({ broker, group, topic }) {
 }
 
 /** Repeats ShareFetch until it returns records, because Kafka loads a share partition's state on the first request. */
-async function records({ broker, group, topicId }) {
-  const partition = (AcknowledgementBatches) => [
+async function records({ broker, group, topicId }: Place) {
+  const partition = (AcknowledgementBatches: readonly object[]) => [
     { TopicID: topicId, Partitions: [{ Partition: 0, AcknowledgementBatches }] },
   ];
   const requested = {
@@ -99,18 +109,18 @@ async function records({ broker, group, topicId }) {
     MaxRecords: 4,
     BatchSize: 4,
   };
-  const fetch = async (title: string, more) => {
+  const fetch = async (title: string, more: object) => {
     const body = { ...requested, MemberID: first, ShareAcquireMode: 1, ...more };
     const response = await broker.request('ShareFetch', 2, body);
     const partition = response.Topics?.[0]?.Partitions[0];
     // The bytes carry the time at which they were stored.
-    if (partition !== undefined) partition.Records = partition.Records.length;
+    if (partition !== undefined) Object.assign(partition, { Records: partition.Records.length });
     broker.record(title, response);
   };
   const acknowledging = (from: number, to: number, ...AcknowledgeTypes: number[]) => [
     { FirstOffset: from, LastOffset: to, AcknowledgeTypes },
   ];
-  const acknowledge = (title: string, epoch: number, batches, more) =>
+  const acknowledge = (title: string, epoch: number, batches: readonly object[], more?: object) =>
     broker.compare(title, 'ShareAcknowledge', 2, {
       GroupID: group,
       MemberID: first,
@@ -158,26 +168,26 @@ async function records({ broker, group, topicId }) {
     ...requested,
     MemberID: second,
     ShareSessionEpoch: 0,
-    Topics: [{ TopicID: Array(16).fill(7), Partitions: [{ Partition: 0 }] }],
+    Topics: [{ TopicID: Array<number>(16).fill(7), Partitions: [{ Partition: 0 }] }],
   });
   await acknowledge('closed', -1, []);
   await acknowledge('closed again', -1, []);
 }
 
-async function offsets({ broker, group, topic }) {
-  const describe = (title: string, GroupID, Topics) =>
+async function offsets({ broker, group, topic }: Place) {
+  const describe = (title: string, GroupID: string, Topics: readonly object[] | null) =>
     broker.compare(title, 'DescribeShareGroupOffsets', 1, { Groups: [{ GroupID, Topics }] });
   await describe('offsets', group, [{ Topic: topic, Partitions: [0] }]);
   await describe('all offsets', group, null);
   await describe('offsets of an unknown topic', group, [{ Topic: broker.named('none'), Partitions: [0] }]);
   await describe('offsets of an unknown group', broker.named('none'), null);
-  const alter = (title: string, partition: number, StartOffset: number, more) =>
+  const alter = (title: string, partition: number, StartOffset: number, more?: object) =>
     broker.compare(title, 'AlterShareGroupOffsets', 0, {
       GroupID: group,
       Topics: [{ Topic: topic, Partitions: [{ Partition: partition, StartOffset }] }],
       ...more,
     });
-  const forget = (title: string, Topic, more) =>
+  const forget = (title: string, Topic: string, more?: object) =>
     broker.compare(title, 'DeleteShareGroupOffsets', 0, { GroupID: group, Topics: [{ Topic }], ...more });
   await alter('altered with members', 0, 2);
   await forget('forgotten with members', topic);
@@ -194,22 +204,30 @@ async function offsets({ broker, group, topic }) {
 }
 
 /** The share state APIs that brokers send to the share coordinator. */
-async function states({ broker, topicId }) {
+async function states({ broker, topicId }: Place) {
   const GroupID = broker.named('kept');
   const uuid = textOf(topicId);
-  const ofPartition = (more) => ({ GroupID, Topics: [{ TopicID: topicId, Partitions: [{ Partition: 0, ...more }] }] });
+  const ofPartition = (more: object) => ({
+    GroupID,
+    Topics: [{ TopicID: topicId, Partitions: [{ Partition: 0, ...more }] }],
+  });
   await until('a coordinator of the state', 30_000, async () => {
     const body = { CoordinatorType: shared, CoordinatorKeys: [`${GroupID}:${uuid}:0`] };
     if ((await broker.request('FindCoordinator', 6, body)).Coordinators[0].ErrorCode !== 0) return false;
     const { Topics } = await broker.request('ReadShareGroupStateSummary', 0, ofPartition({ LeaderEpoch: 0 }));
     return ![14, 15, 16].includes(Topics[0].Partitions[0].ErrorCode);
   });
-  const initialize = (title: string, more) => broker.compare(title, 'InitializeShareGroupState', 0, ofPartition(more));
+  const initialize = (title: string, more: object) =>
+    broker.compare(title, 'InitializeShareGroupState', 0, ofPartition(more));
   const read = async (title: string, LeaderEpoch: number) => {
     await broker.compare(`${title}: state`, 'ReadShareGroupState', 0, ofPartition({ LeaderEpoch }));
     await broker.compare(`${title}: summary`, 'ReadShareGroupStateSummary', 1, ofPartition({ LeaderEpoch }));
   };
-  const write = (title: string, batches, more) =>
+  const write = (
+    title: string,
+    batches: readonly [first: number, last: number, state: number, deliveryCount: number][],
+    more?: object,
+  ) =>
     broker.compare(title, 'WriteShareGroupState', 1, {
       ...ofPartition({
         StateEpoch: 3,

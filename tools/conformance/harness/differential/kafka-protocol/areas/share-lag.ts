@@ -1,8 +1,10 @@
 // The lag of a share group that has consumed a topic which ends with an aborted transaction.
 import { until } from '../../../process.ts';
 import { newGroup } from '../groups.ts';
+import type { KmsgUuid, AcquiredRecords } from '../kmsg-responses.ts';
 import { newProducer } from '../producer-ids.ts';
 import { recordBatch } from '../record-batch.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { newTopic, offsetOf, recordsTo, store } from '../topics.ts';
 
 const MemberID = 'AAAAAAAAAAAAAAAAAAAAAQ';
@@ -10,7 +12,7 @@ const ACCEPT = 1;
 const GROUP_RESOURCE = 32;
 const TRANSACTIONAL = 0x10;
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const { topic, topicId } = await newTopic(broker, 'share-lag');
   const GroupID = await newGroup(broker, 'share-lag');
   const Configs = [
@@ -28,7 +30,10 @@ export async function sendRequests(broker) {
 }
 
 /** Joins the group. Returns a function that accepts all records, and fails unless the lag reaches 0. */
-async function shareConsumer(broker, { GroupID, topic, topicId }) {
+async function shareConsumer(
+  broker: RecordingKafkaClient,
+  { GroupID, topic, topicId }: { GroupID: string; topic: string; topicId: KmsgUuid },
+) {
   let MemberEpoch = 0;
   await until('the partition to be assigned', 30_000, async () => {
     const body = { GroupID, MemberID, MemberEpoch, SubscribedTopicNames: [topic] };
@@ -37,7 +42,7 @@ async function shareConsumer(broker, { GroupID, topic, topicId }) {
     return response.Assignment?.TopicPartitions?.length === 1;
   });
   let epoch = 0;
-  let acquired = [];
+  let acquired: AcquiredRecords[] = [];
   return () =>
     until('the lag of the share group to be 0', 20_000, async () => {
       const AcknowledgementBatches = acquired.map(({ FirstOffset, LastOffset }) => {
@@ -62,7 +67,7 @@ async function shareConsumer(broker, { GroupID, topic, topicId }) {
     });
 }
 
-async function abortTransaction(broker, topic: string) {
+async function abortTransaction(broker: RecordingKafkaClient, topic: string) {
   const TransactionalID = broker.named('share-lag');
   await broker.request('FindCoordinator', 4, { CoordinatorType: 1, CoordinatorKeys: [TransactionalID] });
   const { ProducerID, ProducerEpoch } = await until('a producer', 30_000, async () => {

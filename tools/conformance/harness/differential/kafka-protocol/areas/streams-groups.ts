@@ -1,12 +1,21 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { joining, newGroup } from '../groups.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { newTopic } from '../topics.ts';
+
+type Heartbeat = (title: string, fields: object) => Promise<unknown>;
 
 const nothing = { ActiveTasks: [], StandbyTasks: [], WarmupTasks: [] };
 
-const internal = (Topic: string, more) => ({ Topic, NumPartitions: 0, ReplicationFactor: 0, Configs: [], ...more });
+const internal = (Topic: string, more?: object) => ({
+  Topic,
+  NumPartitions: 0,
+  ReplicationFactor: 0,
+  Configs: [],
+  ...more,
+});
 
-const subtopology = (SubtopologyID: string, more) => ({
+const subtopology = (SubtopologyID: string, more: object) => ({
   SubtopologyID,
   SourceTopics: [],
   SourceTopicRegex: [],
@@ -17,7 +26,7 @@ const subtopology = (SubtopologyID: string, more) => ({
   ...more,
 });
 
-const joins = (subtopologies, more) => ({
+const joins = (subtopologies: readonly object[], more?: object) => ({
   MemberEpoch: 0,
   RebalanceTimeoutMillis: 10_000,
   ProcessID: 'p',
@@ -26,7 +35,7 @@ const joins = (subtopologies, more) => ({
   ...more,
 });
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   const { topic } = await newTopic(broker, 'streamed', { partitions: 2 });
   const group = await newGroup(broker, 'streams');
   // Disable the rebalance delays of this group.
@@ -41,7 +50,7 @@ export async function sendRequests(broker) {
     ],
   });
   const plain = joins([subtopology('0', { SourceTopics: [topic] })]);
-  const beat = (title: string, more, version = 1) =>
+  const beat = (title: string, more: object, version = 1) =>
     broker.compare(title, 'StreamsGroupHeartbeat', version, { Group: group, MemberID: 'a', ...more });
   await senseless(beat, plain);
   await beat('an unknown group', { MemberEpoch: 3 });
@@ -77,7 +86,7 @@ export async function sendRequests(broker) {
   await topologies(broker, topic);
 }
 
-async function senseless(beat, plain) {
+async function senseless(beat: Heartbeat, plain: object) {
   await beat('streams: an empty group', { ...plain, Group: '' });
   await beat('streams: an empty member', { ...plain, MemberID: '' });
   await beat('streams: an empty instance', { ...plain, InstanceID: '' });
@@ -96,8 +105,8 @@ async function senseless(beat, plain) {
   await beat('streams: a changelog with partitions', joins([subtopology('0', { StateChangelogTopics: [changelog] })]));
 }
 
-async function described(broker, group) {
-  const describe = (title: string, version: number, Groups) =>
+async function described(broker: RecordingKafkaClient, group: string) {
+  const describe = (title: string, version: number, Groups: readonly string[]) =>
     broker.compare(title, 'StreamsGroupDescribe', version, { Groups });
   await describe('streams described', 1, [group]);
   await describe('streams described in version 0', 0, [group]);
@@ -108,8 +117,8 @@ async function described(broker, group) {
   await broker.compare('streams listed', 'ListGroups', 5, { TypesFilter: ['streams'] });
 }
 
-async function offsets(broker, { group, topic }) {
-  const commit = (title: string, more, version = 9) =>
+async function offsets(broker: RecordingKafkaClient, { group, topic }: { group: string; topic: string }) {
+  const commit = (title: string, more?: object, version = 9) =>
     broker.compare(title, 'OffsetCommit', version, {
       Group: group,
       Generation: 2,
@@ -122,7 +131,7 @@ async function offsets(broker, { group, topic }) {
   await commit('streams committed in an old epoch', { Generation: 1 });
   await commit('streams committed by an unknown member', { MemberID: 'x' });
   await commit('streams committed by nobody', { Generation: -1, MemberID: '' });
-  const fetch = (title: string, more) =>
+  const fetch = (title: string, more?: object) =>
     broker.compare(title, 'OffsetFetch', 9, {
       Groups: [{ Group: group, MemberID: 'a', MemberEpoch: 2, Topics: [{ Topic: topic, Partitions: [0] }], ...more }],
     });
@@ -136,7 +145,7 @@ async function offsets(broker, { group, topic }) {
 }
 
 /** Heartbeat responses for topologies whose topics are missing, misconfigured or invalid. */
-async function topologies(broker, topic: string) {
+async function topologies(broker: RecordingKafkaClient, topic: string) {
   const { topic: wide } = await newTopic(broker, 'wide', { partitions: 3 });
   const [words, kept, gone] = ['words', 'kept', 'gone'].map((name) => broker.named(name));
   const together = [{ SourceTopics: [0, 1], SourceTopicRegex: [], RepartitionSourceTopics: [] }];
@@ -147,15 +156,15 @@ async function topologies(broker, topic: string) {
       subtopology('0', { SourceTopics: [topic], StateChangelogTopics: [internal(wide)] }),
     ],
     'repartition topics in a circle': [
-      subtopology('0', { RepartitionSourceTopics: [internal(words)], RepartitionSinkTopics: [kept] }),
-      subtopology('1', { RepartitionSourceTopics: [internal(kept)], RepartitionSinkTopics: [words] }),
+      subtopology('0', { RepartitionSourceTopics: [internal(words!)], RepartitionSinkTopics: [kept] }),
+      subtopology('1', { RepartitionSourceTopics: [internal(kept!)], RepartitionSinkTopics: [words] }),
     ],
     'a repartition topic without a producer': [
-      subtopology('0', { SourceTopics: [topic], RepartitionSourceTopics: [internal(words)] }),
+      subtopology('0', { SourceTopics: [topic], RepartitionSourceTopics: [internal(words!)] }),
     ],
     'internal topics missing': [
       subtopology('0', { SourceTopics: [topic], RepartitionSinkTopics: [words] }),
-      subtopology('1', { RepartitionSourceTopics: [internal(words)] }),
+      subtopology('1', { RepartitionSourceTopics: [internal(words!)] }),
     ],
   };
   for (const [what, subtopologies] of Object.entries(applications)) {

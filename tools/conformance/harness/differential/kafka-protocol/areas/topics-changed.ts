@@ -1,14 +1,15 @@
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { newTopic } from '../topics.ts';
 
 const unknownId = Array.from({ length: 16 }, () => 9);
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   await partitionsAdded(broker);
   await deleted(broker);
   await ledElsewhere(broker);
 }
 
-async function partitionsAdded(broker) {
+async function partitionsAdded(broker: RecordingKafkaClient) {
   const { topic } = await newTopic(broker, 'grown', { partitions: 2 });
   const add = (
     title: string,
@@ -34,9 +35,9 @@ async function partitionsAdded(broker) {
   await broker.compare('one topic twice', 'CreatePartitions', 3, { TimeoutMillis: 5_000, Topics: twice });
 }
 
-async function deleted(broker) {
+async function deleted(broker: RecordingKafkaClient) {
   const { topic, topicId } = await newTopic(broker, 'deleted');
-  const remove = (title: string, version: number, body) =>
+  const remove = (title: string, version: number, body: object) =>
     broker.compare(title, 'DeleteTopics', version, { TimeoutMillis: 5_000, ...body });
   await remove('an unknown id', 6, { Topics: [{ Topic: null, TopicID: unknownId }] });
   await remove('a name and an id', 6, { Topics: [{ Topic: topic, TopicID: topicId }] });
@@ -48,9 +49,9 @@ async function deleted(broker) {
   await remove('one name twice', 5, { TopicNames: [broker.named('never'), broker.named('never')] });
 }
 
-async function ledElsewhere(broker) {
+async function ledElsewhere(broker: RecordingKafkaClient) {
   const { topic } = await newTopic(broker, 'led');
-  const elect = (title: string, type: number, topics) =>
+  const elect = (title: string, type: number, topics: readonly object[] | null) =>
     broker.compare(title, 'ElectLeaders', 2, { ElectionType: type, Topics: topics, TimeoutMillis: 5_000 });
   const missing = broker.named('none');
   await elect('preferred leaders of what is not there', 0, [{ Topic: missing, Partitions: [0] }]);
@@ -59,7 +60,7 @@ async function ledElsewhere(broker) {
   await elect('an unknown kind of election', 5, [{ Topic: topic, Partitions: [0] }]);
   await elect('an election of nobody', 0, []);
 
-  const reassign = (title: string, partition: number, replicas, to = topic) =>
+  const reassign = (title: string, partition: number, replicas: readonly number[] | null, to = topic) =>
     broker.compare(title, 'AlterPartitionAssignments', 0, {
       TimeoutMillis: 5_000,
       Topics: [{ Topic: to, Partitions: [{ Partition: partition, Replicas: replicas }] }],
@@ -71,7 +72,7 @@ async function ledElsewhere(broker) {
   await reassign('nothing to cancel', 0, null);
   await reassign('an unknown partition', 5, [1]);
   await reassign('an unknown topic', 0, [1], missing);
-  const list = (title: string, topics) =>
+  const list = (title: string, topics: readonly object[] | null) =>
     broker.compare(title, 'ListPartitionReassignments', 0, { TimeoutMillis: 5_000, Topics: topics });
   await list('all reassignments', null);
   await list('reassignments of some', [{ Topic: topic, Partitions: [0, 9] }]);

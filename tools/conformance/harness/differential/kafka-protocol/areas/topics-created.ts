@@ -1,12 +1,13 @@
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { newTopic } from '../topics.ts';
 
 const defaults = { NumPartitions: 1, ReplicationFactor: 1 };
-const placedOn = (...replicas) => ({
+const placedOn = (...replicas: [partition: number, ...brokers: number[]][]) => ({
   NumPartitions: -1,
   ReplicationFactor: -1,
   ReplicaAssignment: replicas.map(([partition, ...ids]) => ({ Partition: partition, Replicas: ids })),
 });
-const withConfig = (name: string, value) => ({ ...defaults, Configs: [{ Name: name, Value: value }] });
+const withConfig = (name: string, value: string | null) => ({ ...defaults, Configs: [{ Name: name, Value: value }] });
 
 /** Invalid topic definitions by name. The topic name is valid unless it is what the entry tests. */
 const rejections = {
@@ -29,17 +30,21 @@ const rejections = {
 };
 const names = ['bad name!', '', '.', '..', 'x'.repeat(250), 'x/y', '\u00e9'];
 
-export async function sendRequests(broker) {
-  const create = async (title: string, topics, { withConfigs = false, ...more }: Record<string, unknown> = {}) => {
+export async function sendRequests(broker: RecordingKafkaClient) {
+  const create = async (
+    title: string,
+    topics: readonly object[],
+    { withConfigs = false, ...more }: Record<string, unknown> = {},
+  ) => {
     const response = await broker.request('CreateTopics', 7, { TimeoutMillis: 8_000, Topics: topics, ...more });
     if (!withConfigs) for (const topic of response.Topics ?? []) delete topic.Configs;
     broker.record(title, response);
     return response;
   };
   /** Also compares the first words of the error message, which applications match. */
-  const reject = async (title: string, topic) => {
+  const reject = async (title: string, topic: object) => {
     const [{ ErrorMessage }] = (await create(title, [topic])).Topics;
-    broker.record(`${title}: start of the message`, ErrorMessage.split(' ').slice(0, 5).join(' '));
+    broker.record(`${title}: start of the message`, ErrorMessage!.split(' ').slice(0, 5).join(' '));
   };
   for (const name of names) await reject(`named '${name.slice(0, 10)}'`, { Topic: name, ...defaults });
   for (const [index, [title, topic]] of Object.entries(rejections).entries())

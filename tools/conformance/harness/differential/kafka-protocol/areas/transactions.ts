@@ -2,6 +2,7 @@ import { until } from '../../../process.ts';
 import { newGroup } from '../groups.ts';
 import { newProducer } from '../producer-ids.ts';
 import { recordBatch } from '../record-batch.ts';
+import type { RecordingKafkaClient } from '../recording-kafka-client.ts';
 import { fetching, newTopic, offsetOf, recordsTo } from '../topics.ts';
 
 /**
@@ -14,13 +15,18 @@ const transactional = 0x10;
 
 /** A transactional producer. Its requests carry its transactional ID, producer ID and epoch. */
 class Transactional {
-  constructor(broker, name: string) {
+  readonly broker: RecordingKafkaClient;
+  readonly id: string;
+  /** Undefined before the first `init`. */
+  producer: { ProducerID: number; ProducerEpoch: number } | undefined;
+
+  constructor(broker: RecordingKafkaClient, name: string) {
     this.broker = broker;
     this.id = broker.named(name);
   }
 
   /** Sends InitProducerId with the extra fields `more`, retrying until the previous transaction has completed. */
-  async init(title, more) {
+  async init(title?: string, more?: object) {
     const body = { ...newProducer, TransactionalID: this.id, ...more };
     const response = await until('a producer', 30_000, async () => {
       const { ErrorCode, ...rest } = await this.broker.request('InitProducerID', 4, body);
@@ -33,12 +39,12 @@ class Transactional {
   }
 
   /** Sends a request with the producer's IDs and epoch. */
-  compare(title: string, api: string, version: number, more) {
+  compare<Api extends string>(title: string, api: Api, version: number, more: object) {
     return this.#compareWithRetries(title, api, version, { TransactionalID: this.id, ...this.producer, ...more });
   }
 
   /** Sends a request, retrying on CONCURRENT_TRANSACTIONS. */
-  async #compareWithRetries(title: string, api: string, version: number, body) {
+  async #compareWithRetries<Api extends string>(title: string, api: Api, version: number, body: object) {
     const response = await until(title, 30_000, async () => {
       const given = await this.broker.request(api, version, body);
       return JSON.stringify(given).includes(`"ErrorCode":${concurrent}`) ? false : given;
@@ -56,13 +62,13 @@ class Transactional {
   }
 
   produce(title: string, version: number, topic: string, baseSequence: number, value = 'x') {
-    const { ProducerID: producerId, ProducerEpoch: producerEpoch } = this.producer;
+    const { ProducerID: producerId, ProducerEpoch: producerEpoch } = this.producer!;
     const batch = recordBatch([value], { attributes: transactional, producerId, producerEpoch, baseSequence });
     return this.#compareWithRetries(title, 'Produce', version, { ...recordsTo(topic, batch), TransactionID: this.id });
   }
 }
 
-async function coordinator(broker) {
+async function coordinator(broker: RecordingKafkaClient) {
   const id = broker.named('transactional');
   const wanted = { CoordinatorType: 1, CoordinatorKeys: [id] };
   await until('a coordinator', 30_000, async () => {
@@ -75,7 +81,7 @@ async function coordinator(broker) {
 }
 
 /** InitProducerId for a new producer, for one that fences its predecessor, and for an epoch bump. */
-async function producers(broker) {
+async function producers(broker: RecordingKafkaClient) {
   const first = new Transactional(broker, 'producers');
   await first.init('a producer');
   await first.init('the next producer');
@@ -91,7 +97,7 @@ async function producers(broker) {
 const place = (topic: string, ...Partitions: number[]) => ({ Topics: [{ Topic: topic, Partitions }] });
 
 /** Transactions V2 (KIP-890): every transaction has its own epoch, and Produce adds partitions implicitly. */
-async function today(broker, topic: string) {
+async function today(broker: RecordingKafkaClient, topic: string) {
   const now = new Transactional(broker, 'today');
   await now.init();
   await now.end('nothing committed', 5, true);
@@ -116,7 +122,7 @@ async function today(broker, topic: string) {
 }
 
 /** Transactions V1: clients add partitions and groups before they write. */
-async function before(broker, topic: string) {
+async function before(broker: RecordingKafkaClient, topic: string) {
   const old = new Transactional(broker, 'before');
   await old.init();
   await old.produce('written without being added', 9, topic, 0);
@@ -147,7 +153,7 @@ async function before(broker, topic: string) {
 }
 
 /** Offsets of a group that are committed in a transaction. */
-async function offsets(broker, topic: string) {
+async function offsets(broker: RecordingKafkaClient, topic: string) {
   const Group = await newGroup(broker, 'transacted');
   const moving = new Transactional(broker, 'offsets');
   await moving.init();
@@ -186,7 +192,7 @@ async function offsets(broker, topic: string) {
 }
 
 /** The admin requests for a hanging transaction. */
-async function hanging(broker, topic: string) {
+async function hanging(broker: RecordingKafkaClient, topic: string) {
   const open = new Transactional(broker, 'hanging');
   await open.init();
   await open.init();
@@ -195,7 +201,7 @@ async function hanging(broker, topic: string) {
     broker.compare(title, 'DescribeProducers', 0, { Topics: [{ Topic: topic, Partitions: [0] }] });
   await described('producers with an open transaction');
   const marker = { ...open.producer, Committed: false, CoordinatorEpoch: 0, ...place(topic, 0) };
-  const write = (title: string, version: number, more) =>
+  const write = (title: string, version: number, more?: object) =>
     broker.compare(title, 'WriteTxnMarkers', version, { Markers: [{ ...marker, ...more }] });
   await write('ended: an unknown topic', 1, place(broker.named('none'), 0));
   await write('ended in the epoch before', 1, { ProducerEpoch: 0 });
@@ -206,7 +212,7 @@ async function hanging(broker, topic: string) {
   await open.produce('written after it was ended', 12, topic, 1);
 }
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: RecordingKafkaClient) {
   await coordinator(broker);
   await producers(broker);
   const { topic } = await newTopic(broker, 'transacted');
@@ -214,7 +220,8 @@ export async function sendRequests(broker) {
   await before(broker, topic);
   await hanging(broker, topic);
   const read = await broker.request('Fetch', 12, fetching({ Topic: topic }, 0, { IsolationLevel: 1 }));
-  for (const each of read.Topics[0].Partitions) each.RecordBatches = Buffer.from(each.RecordBatches, 'base64').length;
+  for (const each of read.Topics[0].Partitions)
+    Object.assign(each, { RecordBatches: Buffer.from(each.RecordBatches!, 'base64').length });
   broker.record('read with what was aborted', read);
   await offsets(broker, topic);
   const plain = new Transactional(broker, 'plain');
@@ -222,7 +229,7 @@ export async function sendRequests(broker) {
   const produced = { ...recordsTo(topic, recordBatch(['a'])), TransactionID: plain.id };
   await broker.compare('plain records of a transactional producer', 'Produce', 9, produced);
   await broker.compare('described', 'DescribeTransactions', 0, { TransactionalIDs: [plain.id, 'none', '', 'none'] });
-  const ProducerIDFilters = [plain.producer.ProducerID];
+  const ProducerIDFilters = [plain.producer!.ProducerID];
   await broker.compare('listed', 'ListTransactions', 1, { ProducerIDFilters });
   await broker.compare('listed by states', 'ListTransactions', 0, {
     ProducerIDFilters,

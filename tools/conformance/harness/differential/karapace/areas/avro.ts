@@ -1,7 +1,8 @@
+import type { RecordingRegistryClient } from '../recording-registry-client.ts';
 import { avro, record } from '../schemas.ts';
 
 const suits = (symbols: string[], fallback?: string) => ({ type: 'enum', name: 'Suit', symbols, default: fallback });
-const PAIRS = {
+const PAIRS: Record<string, [old: unknown, next: unknown]> = {
   'int to long': ['int', 'long'],
   'long to float': ['long', 'float'],
   'string to bytes': ['string', 'bytes'],
@@ -39,6 +40,6 @@ const PAIRS = {
   ],
 };
 
-export async function sendRequests(registry) {
+export async function sendRequests(registry: RecordingRegistryClient) {
   for (const [title, [old, next]] of Object.entries(PAIRS)) await registry.checkPair(title, avro(old), avro(next));
 }

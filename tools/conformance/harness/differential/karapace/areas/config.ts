@@ -1,3 +1,4 @@
+import type { RecordingRegistryClient } from '../recording-registry-client.ts';
 import { avro, record } from '../schemas.ts';
 
 const LEVELS = ['BACKWARD', 'FORWARD', 'FULL'].flatMap((level) => [level, `${level}_TRANSITIVE`]);
@@ -9,7 +10,7 @@ const CANDIDATES = {
   'widens a': record('C', ['a', 'long']),
 };
 
-export async function sendRequests(registry) {
+export async function sendRequests(registry: RecordingRegistryClient) {
   for (const compatibility of ['NONE', ...LEVELS])
     for (const [name, candidate] of Object.entries(CANDIDATES)) {
       const title = `${compatibility}, ${name}`;

@@ -1,8 +1,9 @@
+import type { RecordingRegistryClient } from '../recording-registry-client.ts';
 import { avro, record } from '../schemas.ts';
 
 const version = (number: number) => avro(record('D', [`f${number}`, 'int', 0]));
 
-export async function sendRequests(registry) {
+export async function sendRequests(registry: RecordingRegistryClient) {
   const path = '/subjects/deletion';
   await registry.register('register 1', 'deletion', version(1));
   const { id } = await registry.register('register 2', 'deletion', version(2));

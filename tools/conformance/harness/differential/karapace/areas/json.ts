@@ -1,8 +1,12 @@
+import type { RecordingRegistryClient } from '../recording-registry-client.ts';
 import { json } from '../schemas.ts';
 
 const string = { type: 'string' };
-const open = (properties, required) => ({ type: 'object', properties, required });
-const closed = (properties, required?: string[]) => ({ ...open(properties, required), additionalProperties: false });
+const open = (properties: object, required?: string[]) => ({ type: 'object', properties, required });
+const closed = (properties: object, required?: string[]) => ({
+  ...open(properties, required),
+  additionalProperties: false,
+});
 const PAIRS = {
   'integer to number': [{ type: 'integer' }, { type: 'number' }],
   'string to integer': [string, { type: 'integer' }],
@@ -31,6 +35,6 @@ const PAIRS = {
   'add a description': [string, { ...string, description: 'text' }],
 };
 
-export async function sendRequests(registry) {
+export async function sendRequests(registry: RecordingRegistryClient) {
   for (const [title, [old, next]] of Object.entries(PAIRS)) await registry.checkPair(title, json(old), json(next));
 }

@@ -1,8 +1,9 @@
+import type { RecordingRegistryClient } from '../recording-registry-client.ts';
 import { protobuf } from '../schemas.ts';
 
 const message = (fields: string) => `message M { ${fields} }`;
 const plain = message('int32 a = 1;');
-const PAIRS = {
+const PAIRS: Record<string, [old: string, next: string]> = {
   'add a field': [plain, message('int32 a = 1; string b = 2;')],
   'rename a field': [plain, message('int32 b = 1;')],
   'int32 to int64': [plain, message('int64 a = 1;')],
@@ -25,7 +26,7 @@ const PAIRS = {
   ],
 };
 
-export async function sendRequests(registry) {
+export async function sendRequests(registry: RecordingRegistryClient) {
   for (const [title, [old, next]] of Object.entries(PAIRS))
     await registry.checkPair(title, protobuf(old), protobuf(next));
 }

@@ -1,28 +1,31 @@
-import { avro, json, protobuf, record } from '../schemas.ts';
+import type { RecordingRegistryClient } from '../recording-registry-client.ts';
+import { avro, json, protobuf, record, type SchemaReference } from '../schemas.ts';
 
 const FORMATS = {
   avro: {
     name: 'Money',
     base: avro(record('Money', ['cents', 'long'])),
-    user: (references) => avro(record('Order', ['price', 'Money']), references),
+    user: (references: readonly SchemaReference[] | undefined) => avro(record('Order', ['price', 'Money']), references),
   },
   json: {
     name: 'money.json',
     base: json({ type: 'integer', title: 'Money' }),
-    user: (references) => json({ type: 'object', properties: { price: { $ref: 'money.json' } } }, references),
+    user: (references: readonly SchemaReference[] | undefined) =>
+      json({ type: 'object', properties: { price: { $ref: 'money.json' } } }, references),
   },
   protobuf: {
     name: 'money.proto',
     base: protobuf('message Money { int64 cents = 1; }'),
-    user: (references) => protobuf('import "money.proto"; message Order { Money price = 1; }', references),
+    user: (references: readonly SchemaReference[] | undefined) =>
+      protobuf('import "money.proto"; message Order { Money price = 1; }', references),
   },
 };
 
-export async function sendRequests(registry) {
+export async function sendRequests(registry: RecordingRegistryClient) {
   for (const [format, { name, base, user }] of Object.entries(FORMATS)) {
     const subject = `money-${format}`;
     const orders = `/subjects/orders-${format}`;
-    const send = (title: string, request: string, body) => registry.send(`${format}, ${title}`, request, body);
+    const send = (title: string, request: string, body?: object) => registry.send(`${format}, ${title}`, request, body);
     await send('register the base', `POST /subjects/${subject}/versions`, base);
     await send('register without the reference', `POST ${orders}-alone/versions`, user(undefined));
     await send('reference an unknown version', `POST ${orders}/versions`, user([{ name, subject, version: 2 }]));

@@ -1,15 +1,16 @@
+import type { RecordingRegistryClient } from '../recording-registry-client.ts';
 import { avro, json, protobuf, record } from '../schemas.ts';
 
 const FORMATS = {
   avro: [avro(record('S', ['a', 'int'])), avro(record('S', ['a', 'int'], ['b', 'string', '']))],
   json: [json({ type: 'integer', title: 'é' }), json({ type: 'number', title: 'é' })],
   protobuf: [protobuf('message S { int32 a = 1; }'), protobuf('message S { int32 a = 1; string b = 2; }')],
-};
+} as const;
 
-export async function sendRequests(registry) {
+export async function sendRequests(registry: RecordingRegistryClient) {
   for (const [format, [first, second]] of Object.entries(FORMATS)) {
     const subject = `subjects-${format}`;
-    const send = (title: string, request: string, body) => registry.send(`${format}, ${title}`, request, body);
+    const send = (title: string, request: string, body?: object) => registry.send(`${format}, ${title}`, request, body);
     const { id } = await send('register', `POST /subjects/${subject}/versions`, first);
     await send('register with spaces', `POST /subjects/${subject}/versions`, {
       ...first,

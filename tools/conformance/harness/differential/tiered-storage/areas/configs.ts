@@ -1,9 +1,11 @@
 // The rules for the configs of tiered topics, with their messages.
+import type { ReadAfterWriteBroker } from '../../kafka-protocol/read-after-write-broker.ts';
 import { newTopic } from '../../kafka-protocol/topics.ts';
 import { alter, outcomeOf, TIERED } from '../tiered-topic.ts';
 
 const BROKER = 4;
-const configsOf = (text: string) => Object.fromEntries(text.split(' ').map((entry) => entry.split('=')));
+const configsOf = (text: string): Record<string, string> =>
+  Object.fromEntries(text.split(' ').map((entry) => entry.split('=')));
 
 const RULES = [
   'cleanup.policy=compact',
@@ -32,7 +34,7 @@ const RULES = [
   'remote.storage.enable=false remote.log.delete.on.disable=true cleanup.policy=compact',
 ];
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: ReadAfterWriteBroker) {
   const { topic } = await newTopic(broker, 'rules', { configs: TIERED });
   for (const rule of RULES) {
     const Configs = Object.entries({ ...TIERED, ...configsOf(rule) }).map(([Name, Value]) => ({ Name, Value }));

@@ -1,10 +1,11 @@
 // Kafka's own tools create, describe and query a tiered topic.
-import { kafkaTool } from '../../../clients/kafka-tools.ts';
+import { kafkaTool, type KafkaToolName } from '../../../clients/kafka-tools.ts';
+import type { ReadAfterWriteBroker } from '../../kafka-protocol/read-after-write-broker.ts';
 import { appendSegment, awaitOffset } from '../tiered-topic.ts';
 
-export async function sendRequests(broker) {
+export async function sendRequests(broker: ReadAfterWriteBroker) {
   const topic = broker.named('tools');
-  const compare = async (title: string, tool: string, ...args: string[]) =>
+  const compare = async (title: string, tool: KafkaToolName, ...args: string[]) =>
     broker.record(title, await kafkaTool(tool, broker.address, '--topic', topic, ...args));
   const configs = ['remote.storage.enable=true', 'segment.bytes=1048576'].flatMap((entry) => ['--config', entry]);
   await compare('create', 'kafka-topics', '--create', ...configs);

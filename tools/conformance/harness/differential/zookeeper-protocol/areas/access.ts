@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { RecordingZookeeperClient, RecordingSession } from '../recording-zookeeper-client.ts';
 
 const digestOf = (credentials: string) =>
   `${credentials.split(':')[0]}:${createHash('sha1').update(credentials).digest('base64')}`;
@@ -36,7 +37,7 @@ const lists = {
   super: [entry(31, 'super', 'ann')],
 };
 
-export async function sendRequests(server) {
+export async function sendRequests(server: RecordingZookeeperClient) {
   const a = await server.session('a');
   const b = await server.session('b');
   await a.request('whoAmI');
@@ -55,7 +56,7 @@ export async function sendRequests(server) {
 }
 
 /** What each single permission allows on a znode and its children. */
-async function permissions(a, b) {
+async function permissions(a: RecordingSession, b: RecordingSession) {
   for (const permission of [1, 2, 4, 8, 16]) {
     const path = `~/only${permission}`;
     await a.request('create', path);
@@ -85,7 +86,7 @@ async function permissions(a, b) {
   }
 }
 
-async function changes(a, b) {
+async function changes(a: RecordingSession, b: RecordingSession) {
   await a.request('create', '~/v');
   await a.request('setACL', '~/v', { acl: anyone(31), version: 0 });
   await a.request('setACL', '~/v', { acl: anyone(31), version: 0 });
@@ -106,7 +107,7 @@ async function changes(a, b) {
 }
 
 /** Adding further identities to a connection, valid and invalid. */
-async function identities(server, b) {
+async function identities(server: RecordingZookeeperClient, b: RecordingSession) {
   await b.request('auth', { scheme: 'digest', auth: 'bob:1' });
   await b.request('auth', { scheme: 'digest', auth: 'bob:2' });
   await b.request('auth', { scheme: 'digest', auth: 'bob:2' });

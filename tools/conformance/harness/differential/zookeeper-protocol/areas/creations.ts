@@ -1,8 +1,10 @@
+import type { RecordingZookeeperClient, RecordingSession } from '../recording-zookeeper-client.ts';
+
 const kinds = ['create', 'create2', 'createContainer', 'createTtl'];
 const flags = [0, 1, 2, 3, 4, 5, 6, 7, 8, 15, 255, -1];
 
 /** Every create operation with every flag, the names of sequential znodes, and the parent's counters. */
-export async function sendRequests(server) {
+export async function sendRequests(server: RecordingZookeeperClient) {
   const a = await server.session('a');
   for (const kind of kinds) {
     await a.request('create', `~/${kind}`);
@@ -16,7 +18,7 @@ export async function sendRequests(server) {
   await invalidRequests(a);
 }
 
-async function sequences(a) {
+async function sequences(a: RecordingSession) {
   await a.request('create', '~/s');
   await a.request('create', '~/s/n-', { flags: 2 });
   await a.request('create', '~/s/n-', { flags: 2 });
@@ -37,7 +39,7 @@ async function sequences(a) {
   await a.request('exists', '~/s/plain');
 }
 
-async function invalidRequests(a) {
+async function invalidRequests(a: RecordingSession) {
   await a.request('create', '~/none/x');
   await a.request('create', '~/none/x-', { flags: 2 });
   await a.request('create', '~/e', { flags: 1 });

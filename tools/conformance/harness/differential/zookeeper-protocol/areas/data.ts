@@ -1,5 +1,7 @@
+import type { RecordingZookeeperClient, RecordingSession } from '../recording-zookeeper-client.ts';
+
 /** Znode data, versions and Stat fields. */
-export async function sendRequests(server) {
+export async function sendRequests(server: RecordingZookeeperClient) {
   const a = await server.session('a');
   await a.request('create', '~/d', { data: 'first' });
   await a.request('getData', '~/d');
@@ -27,7 +29,7 @@ export async function sendRequests(server) {
 }
 
 /** How a parent changes when its children are created, updated and deleted. */
-async function parents(a) {
+async function parents(a: RecordingSession) {
   const changes = [
     ['create', '~/p/a'],
     ['create', '~/p/a/b'],
@@ -36,7 +38,7 @@ async function parents(a) {
     ['delete', '~/p/a/b'],
     ['create', '~/p/c'],
     ['delete', '~/p/a'],
-  ];
+  ] as const;
   await a.request('create', '~/p');
   for (const [operation, path] of changes) {
     await a.request(operation, path);

@@ -1,7 +1,9 @@
+import type { RecordingZookeeperClient, RecordingSession } from '../recording-zookeeper-client.ts';
+
 const shortTimeoutMs = 4_000;
 
 /** Ephemeral znodes when their session is closed, disconnected and resumed, or expired. */
-export async function sendRequests(server) {
+export async function sendRequests(server: RecordingZookeeperClient) {
   const a = await server.session('a');
   const b = await server.session('b');
   for (const path of ['~/p', '~/p/q']) await a.request('create', path);
@@ -31,7 +33,7 @@ export async function sendRequests(server) {
 }
 
 /** Closes a session with requests in flight: those before the close are applied, those after it are not. */
-async function closing(server, a) {
+async function closing(server: RecordingZookeeperClient, a: RecordingSession) {
   const f = await server.session('f');
   const responses = [f.request('create', '~/early', { flags: 1 }), f.request('closeSession')];
   f.send('create', '~/late', { flags: 1 });
@@ -39,7 +41,7 @@ async function closing(server, a) {
   for (const path of ['~/early', '~/late']) await a.request('exists', path);
 }
 
-async function resumed(server, a) {
+async function resumed(server: RecordingZookeeperClient, a: RecordingSession) {
   const c = await server.session('c');
   await c.request('create', '~/c', { flags: 1 });
   c.drop();
@@ -52,7 +54,7 @@ async function resumed(server, a) {
   await server.session('c after its end', { sessionId, password });
 }
 
-async function expired(server, a) {
+async function expired(server: RecordingZookeeperClient, a: RecordingSession) {
   const d = await server.session('d', { timeoutMs: shortTimeoutMs });
   await d.request('create', '~/d', { flags: 1 });
   await a.request('exists', '~/d', { watch: 1 });

@@ -1,7 +1,9 @@
+import type { RecordingZookeeperClient, RecordingSession } from '../recording-zookeeper-client.ts';
+
 const wrong = Buffer.alloc(16, 7);
 
 /** How sessions are created, resumed and rejected. */
-export async function sendRequests(server) {
+export async function sendRequests(server: RecordingZookeeperClient) {
   const a = await server.session('a');
   for (const timeoutMs of [-1, 0, 1, 3_999, 4_000, 4_001, 40_000, 40_001, 2 ** 31 - 1])
     await server.session(`${timeoutMs} ms`, { timeoutMs });
@@ -18,7 +20,7 @@ export async function sendRequests(server) {
 }
 
 /** Resumes a session on another connection, and observes the previous connection. */
-async function takenUp(server, a) {
+async function takenUp(server: RecordingZookeeperClient, a: RecordingSession) {
   const b = await server.session('b');
   const { sessionId, password } = b;
   await b.request('create', '~/b', { flags: 1 });
@@ -34,7 +36,7 @@ async function takenUp(server, a) {
 }
 
 /** A client with a wrong password can neither resume nor affect a session. */
-async function stolen(server, a) {
+async function stolen(server: RecordingZookeeperClient, a: RecordingSession) {
   const c = await server.session('c');
   await c.request('create', '~/c', { flags: 1 });
   await server.session('c, with a wrong password', { sessionId: c.sessionId, password: wrong });

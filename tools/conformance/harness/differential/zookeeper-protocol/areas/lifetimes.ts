@@ -1,5 +1,7 @@
+import type { RecordingZookeeperClient } from '../recording-zookeeper-client.ts';
+
 /** Container and TTL znodes, which the server deletes once they have no children. */
-export async function sendRequests(server) {
+export async function sendRequests(server: RecordingZookeeperClient) {
   const a = await server.session('a');
   await a.request('createContainer', '~/c', { flags: 4 });
   await a.request('exists', '~/c');

@@ -1,5 +1,8 @@
+import type { RecordingZookeeperClient, RecordingSession } from '../recording-zookeeper-client.ts';
+import type { Step } from '../request-name.ts';
+
 /** Steps that succeed, on `~/m`. */
-const fine = [
+const fine: Step[] = [
   ['check', { path: '~/m' }],
   ['create', { path: '~/m/a' }],
   ['create2', { path: '~/m/a/s-', flags: 2 }],
@@ -15,7 +18,7 @@ const failing = {
   createContainer: { path: '~/m/c', flags: 9 },
 };
 
-export async function sendRequests(server) {
+export async function sendRequests(server: RecordingZookeeperClient) {
   const a = await server.session('a');
   await a.request('create', '~/m');
   await a.request('multi', { steps: [] });
@@ -24,7 +27,7 @@ export async function sendRequests(server) {
   for (let place = 0; place <= fine.length; place += 1)
     await a.request('multi', { steps: fine.toSpliced(place, 0, ['check', { path: '~/m', version: 5 }]) });
   for (const step of Object.entries(failing)) {
-    await a.request('multi', { steps: [fine[1], step, fine[0]] });
+    await a.request('multi', { steps: [fine[1]!, step, fine[0]!] });
     await a.request('multi', { steps: [step, step] });
   }
   await a.request('getChildren2', '~/m');
@@ -33,8 +36,8 @@ export async function sendRequests(server) {
   await watched(server, a);
 }
 
-async function kinds(a) {
-  const steps = [
+async function kinds(a: RecordingSession) {
+  const steps: Step[] = [
     ['create', { path: '~/m/e', flags: 1 }],
     ['createContainer', { path: '~/m/c', flags: 4 }],
     ['createTtl', { path: '~/m/t', flags: 5, ttl: 100_000 }],
@@ -54,8 +57,8 @@ async function kinds(a) {
   await a.request('multi', { steps: [['setACL', { path: '~/m' }]] });
 }
 
-async function reads(a) {
-  const steps = [
+async function reads(a: RecordingSession) {
+  const steps: Step[] = [
     ['getData', { path: '~/m' }],
     ['getChildren', { path: '~/m' }],
     ['getData', { path: '~/none' }],
@@ -70,11 +73,11 @@ async function reads(a) {
 }
 
 /** Events of one multi come in the order of its steps. */
-async function watched(server, a) {
+async function watched(server: RecordingZookeeperClient, a: RecordingSession) {
   const b = await server.session('b');
   for (const path of ['~/m', '~/m/e', '~/m/new']) await b.request('exists', path, { watch: 1 });
   for (const path of ['~/m', '~/m/c']) await b.request('getChildren', path, { watch: 1 });
-  const steps = [
+  const steps: Step[] = [
     ['delete', { path: '~/m/c/x' }],
     ['create', { path: '~/m/new' }],
     ['setData', { path: '~/m/new' }],

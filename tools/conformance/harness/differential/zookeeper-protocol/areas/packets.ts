@@ -1,4 +1,5 @@
 import { int } from '../../../clients/zookeeper/fields.ts';
+import type { RecordingZookeeperClient } from '../recording-zookeeper-client.ts';
 
 const bytes = (hex: string) => Buffer.from(hex.replaceAll(' ', ''), 'hex');
 const header = '00000001';
@@ -39,7 +40,7 @@ const beginnings = {
   'bytes of TLS': '16030100 c8010000 c40303',
 };
 
-export async function sendRequests(server) {
+export async function sendRequests(server: RecordingZookeeperClient) {
   const a = await server.session('a');
   const responded = [];
   for (const [what, hex] of Object.entries(packets)) {

@@ -1,3 +1,5 @@
+import type { RecordingZookeeperClient } from '../recording-zookeeper-client.ts';
+
 /** Last parts of paths, by what is wrong or odd about them. */
 const names = {
   'a dot': '.',
@@ -25,7 +27,7 @@ const names = {
   '300 characters': 'n'.repeat(300),
 };
 
-export async function sendRequests(server) {
+export async function sendRequests(server: RecordingZookeeperClient) {
   const a = await server.session('a');
   for (const [what, name] of Object.entries(names)) {
     await a.request('create', `~/${name}`, { data: what });

@@ -1,7 +1,9 @@
+import type { RecordingZookeeperClient, RecordingSession } from '../recording-zookeeper-client.ts';
+
 const above = '/zookeeper/quota';
 
 /** Quotas of a subtree, which are stored as znodes. Hard limits are enforced, soft limits are not. */
-export async function sendRequests(server) {
+export async function sendRequests(server: RecordingZookeeperClient) {
   const a = await server.session('a');
   await a.request('create', `${above}~`);
   await a.request('create', '~/q');
@@ -28,7 +30,7 @@ export async function sendRequests(server) {
   await odd(a);
 }
 
-async function limit(a, path: string, text: string) {
+async function limit(a: RecordingSession, path: string, text: string) {
   await a.request('create', `${above}${path}`);
   await a.request('create', `${above}${path}/zookeeper_limits`, { data: text });
   await a.request('create', `${above}${path}/zookeeper_stats`, { data: 'count=0,bytes=0' });
@@ -36,7 +38,7 @@ async function limit(a, path: string, text: string) {
 }
 
 /** Incomplete and unparsable quotas. */
-async function odd(a) {
+async function odd(a: RecordingSession) {
   const texts = { older: 'count=1,bytes=3', hard: 'countHardLimit=2', words: 'no limits at all', nothing: '' };
   for (const [name, text] of Object.entries(texts)) {
     await a.request('create', `~/${name}`);

@@ -1,5 +1,7 @@
+import type { RecordingZookeeperClient } from '../recording-zookeeper-client.ts';
+
 /** The events that a reconnected client gets when it restores its watches from its last seen zxid. */
-export async function sendRequests(server) {
+export async function sendRequests(server: RecordingZookeeperClient) {
   const a = await server.session('a');
   for (const path of ['~/same', '~/changed', '~/gone', '~/parent', '~/parent/gone']) await a.request('create', path);
   const { zxid } = await a.request('create', '~/last');

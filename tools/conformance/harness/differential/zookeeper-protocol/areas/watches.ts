@@ -1,3 +1,5 @@
+import type { RecordingSession, RecordingZookeeperClient } from '../recording-zookeeper-client.ts';
+
 /** Changes that trigger watches. */
 const changes = [
   ['create', '~/w'],
@@ -9,28 +11,28 @@ const changes = [
   ['delete', '~/w/c/d'],
   ['delete', '~/w/c'],
   ['delete', '~/w'],
-];
+] as const;
 const watching = {
-  data: (session) => session.request('getData', '~/w', { watch: 1 }),
-  exists: (session) => session.request('exists', '~/w', { watch: 1 }),
-  children: (session) => session.request('getChildren', '~/w', { watch: 1 }),
-  both: async (session) => {
+  data: (session: RecordingSession) => session.request('getData', '~/w', { watch: 1 }),
+  exists: (session: RecordingSession) => session.request('exists', '~/w', { watch: 1 }),
+  children: (session: RecordingSession) => session.request('getChildren', '~/w', { watch: 1 }),
+  both: async (session: RecordingSession) => {
     await session.request('getData', '~/w', { watch: 1 });
     await session.request('getChildren2', '~/w', { watch: 1 });
   },
 };
 
-export async function sendRequests(server) {
+export async function sendRequests(server: RecordingZookeeperClient) {
   const a = await server.session('a');
   const watchers = Object.fromEntries(
-    await Promise.all(Object.keys(watching).map(async (name) => [name, await server.session(name)])),
+    await Promise.all(Object.keys(watching).map(async (name) => [name, await server.session(name)] as const)),
   );
   const persistent = await server.session('persistent');
   const recursive = await server.session('recursive');
   await persistent.request('addWatch', '~/w', { mode: 0 });
   await recursive.request('addWatch', '~/w', { mode: 1 });
   for (const [operation, path] of changes) {
-    for (const [name, watch] of Object.entries(watching)) await watch(watchers[name]);
+    for (const [name, watch] of Object.entries(watching)) await watch(watchers[name]!);
     await a.request(operation, path);
     for (const session of [...Object.values(watchers), persistent, recursive]) await session.request('ping');
   }
@@ -39,7 +41,7 @@ export async function sendRequests(server) {
 }
 
 /** A client that changes a znode that it watches gets the event before the response. */
-async function own(a) {
+async function own(a: RecordingSession) {
   for (const path of ['~/o', '~/o/x']) {
     await a.request('exists', path, { watch: 1 });
     await a.request('exists', path, { watch: 1 });
@@ -63,7 +65,7 @@ async function own(a) {
   await Promise.all(pending);
 }
 
-async function removed(server, a) {
+async function removed(server: RecordingZookeeperClient, a: RecordingSession) {
   const b = await server.session('b');
   await a.request('create', '~/r');
   for (const mode of [0, 1, 2, -1]) await b.request('addWatch', '~/r', { mode });
