@@ -120,6 +120,20 @@ const recommendedCoreRules = Object.fromEntries(
   [...builtinRules].filter(([, rule]) => rule.meta.docs.recommended).map(([name]) => [name, 'error']),
 );
 
+/** The rules for the product and the tools alike. */
+const houseRules = {
+  '@typescript-eslint/no-explicit-any': 'error',
+  '@typescript-eslint/no-non-null-assertion': 'error',
+  '@typescript-eslint/no-floating-promises': 'error',
+  '@typescript-eslint/no-misused-promises': 'error',
+  '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
+  '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
+  '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'inline-type-imports' }],
+  'no-restricted-syntax': ['error', ...houseSyntax],
+  eqeqeq: 'error',
+  'max-lines-per-function': ['error', { max: 70, skipBlankLines: true, skipComments: true }],
+};
+
 export default tseslint.config(
   {
     ignores: [
@@ -163,19 +177,10 @@ export default tseslint.config(
           depConstraints,
         },
       ],
-      '@typescript-eslint/no-explicit-any': 'error',
-      '@typescript-eslint/no-non-null-assertion': 'error',
-      '@typescript-eslint/no-floating-promises': 'error',
-      '@typescript-eslint/no-misused-promises': 'error',
-      '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
-      '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
-      '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'inline-type-imports' }],
+      ...houseRules,
       'house/unchecked-result': 'error',
       'house/required-callbacks': 'error',
       'house/unused-generator': 'error',
-      'no-restricted-syntax': ['error', ...houseSyntax],
-      eqeqeq: 'error',
-      'max-lines-per-function': ['error', { max: 70, skipBlankLines: true, skipComments: true }],
     },
   },
   {
@@ -255,26 +260,49 @@ export default tseslint.config(
     },
   },
   {
-    files: ['tools/**/*.{mjs,cjs}', 'tools/{bench,check}/**/*.ts'],
+    files: ['tools/**/*.{ts,cts,mjs,cjs}'],
     extends: [{ rules: recommendedCoreRules }, ...tseslint.configs.recommended, prettier],
     languageOptions: { parserOptions: { project: 'tools/tsconfig.json', tsconfigRootDir: import.meta.dirname } },
     rules: {
-      // `tsc -p tools` reports undefined names, and knows the globals of Node.js and Jest.
+      ...houseRules,
+      // The compiler reports undefined names, and knows the globals of Node.js and Jest.
       'no-undef': 'off',
+      '@typescript-eslint/no-unused-vars': [
+        'error',
+        { argsIgnorePattern: '^_', varsIgnorePattern: '^_', ignoreRestSiblings: true },
+      ],
+      'prefer-const': ['error', { destructuring: 'all' }],
+      // What the tools parse is `any`. It must get a type before it is used.
+      '@typescript-eslint/no-unsafe-member-access': 'error',
+      '@typescript-eslint/no-unsafe-call': 'error',
+      // Node only erases types: it would load a module of which only types are imported, and cannot run the others.
+      '@typescript-eslint/no-import-type-side-effects': 'error',
+      '@typescript-eslint/parameter-properties': 'error',
+    },
+  },
+  {
+    // These are tests, like the specs and the simulation above.
+    files: ['tools/{bench,conformance,endurance,mutate,sim}/**', 'tools/**/*.spec.ts'],
+    rules: { '@typescript-eslint/no-non-null-assertion': 'off' },
+  },
+  {
+    files: ['tools/conformance/!(harness|runner)/*', 'tools/conformance/**/{areas,scenarios}/*', 'tools/**/*.spec.ts'],
+    rules: { 'max-lines-per-function': 'off' },
+  },
+  {
+    // A user's JavaScript project.
+    files: ['tools/conformance/harness/package/project/*.{ts,mjs}'],
+    languageOptions: { parserOptions: { project: 'tools/conformance/harness/package/tsconfig.project.json' } },
+    rules: {
       '@typescript-eslint/no-floating-promises': [
         'error',
         // The test runner awaits these.
         { allowForKnownSafeCalls: [{ from: 'package', package: 'node:test', name: ['test', 'describe', 'suite'] }] },
       ],
-      '@typescript-eslint/no-misused-promises': 'error',
-      '@typescript-eslint/no-unused-vars': [
-        'error',
-        { argsIgnorePattern: '^_', varsIgnorePattern: '^_', ignoreRestSiblings: true },
-      ],
-      'no-restricted-syntax': ['error', ...noPacking],
-      eqeqeq: 'error',
-      'prefer-const': ['error', { destructuring: 'all' }],
+      '@typescript-eslint/no-unsafe-member-access': 'off',
+      '@typescript-eslint/no-unsafe-call': 'off',
+      'max-lines-per-function': 'off',
     },
   },
-  { files: ['tools/**/*.cjs'], rules: { '@typescript-eslint/no-require-imports': 'off' } },
+  { files: ['tools/**/*.{cts,cjs}'], rules: { '@typescript-eslint/no-require-imports': 'off' } },
 );

@@ -7,20 +7,23 @@
 //   dist/apps/milena/systemd/    docker/systemd, which `milena cluster init` copies into the directory of each host
 //   dist/apps/<app>/LICENSE      and THIRD-PARTY-NOTICES.txt, for the packages in these bundles
 //   dist/apps/<app>/.packages    directories of the packages in these bundles, as JSON, for the SBOM
-//   dist/apps/<app>/.inputs      hash of what it was built from
+//   dist/apps/<app>/.inputs.json the files that it was built from
 import { build } from 'esbuild';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { root } from '../runtime/bootstrap.mjs';
+import { currentInputs, inputsFileOf, inputsOf } from './bundle-inputs.ts';
 import { buildConsole } from './console.ts';
 import { externalPackages } from './external-packages.ts';
-import { inputHash, root, stampOf } from './input-hash.ts';
 import { writeLicenseFiles } from './license-files.ts';
 import { buildSchemaWorker, needsSchemaWorker, SCHEMA_WORKER_FILE } from './schema-worker.ts';
 import { SERVICES } from './services.ts';
 
 const FORBIDDEN = [/\.spec\.ts$/, /\/testing\//, /^node_modules\/(?:@swc|jest|fast-check|typescript)\b/, /\.node$/];
 /** Checked here and not by the lint, whose project graph also counts the brokers that specs of a controller's libs start. */
-const FORBIDDEN_BY_APP = { 'controller-quorum': [/^libs\/server\/broker-server\//] };
+const FORBIDDEN_BY_APP: Record<string, RegExp[]> = { 'controller-quorum': [/^libs\/server\/broker-server\//] };
+
+const allInputs = currentInputs();
 
 const APPS_WITH_CONSOLE = ['admin-gateway', 'milena'];
 let consoleBuild: ReturnType<typeof buildConsole> | undefined;
@@ -57,7 +60,7 @@ ${SERVICES.includes(name) ? 'flushCompileCache();' : ''}
 `;
 
 /** Writes atomically: Jest's workers build at the same time, and one may start a bundle while another is still writing it. */
-function replaceFile(path: string, contents) {
+function replaceFile(path: string, contents: string | Uint8Array) {
   const temporary = `${path}.${process.pid}.tmp`;
   writeFileSync(temporary, contents);
   renameSync(temporary, path);
@@ -87,12 +90,11 @@ function writeSystemdFiles(directory: string) {
   for (const name of readdirSync(source)) replaceFile(join(directory, name), readFileSync(join(source, name)));
 }
 
-async function bundle(projectRoot) {
+async function bundle(projectRoot: string) {
   const name = basename(projectRoot);
   const directory = join('dist', 'apps', name);
   mkdirSync(join(root, directory), { recursive: true });
-  rmSync(stampOf(projectRoot), { force: true });
-  const inputs = inputHash();
+  rmSync(inputsFileOf(name), { force: true });
   const { metafile, outputFiles } = await build({
     absWorkingDir: root,
     entryPoints: [join(projectRoot, 'src', 'main.ts')],
@@ -124,7 +126,7 @@ async function bundle(projectRoot) {
   for (const { path, contents } of outputFiles) replaceFile(path, contents);
   replaceFile(join(root, directory, 'main.js'), mainScript(name));
   replaceFile(join(root, directory, '.packages'), JSON.stringify(packages));
-  replaceFile(stampOf(projectRoot), inputs); // last, so that a broken build is tried again
+  replaceFile(inputsFileOf(name), JSON.stringify(inputsOf(metafiles, allInputs))); // last, so that a broken build is tried again
   const bytes = metafile.outputs[join(directory, 'program.js')]?.bytes ?? 0;
   console.error(`milena: built ${directory}/main.js (${Math.round(bytes / 1024)} KiB)`);
 }

@@ -2,7 +2,7 @@
 import { build } from 'esbuild';
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { root } from './input-hash.ts';
+import { root } from '../runtime/bootstrap.mjs';
 
 const SOURCES = 'apps/console/src';
 
@@ -33,7 +33,7 @@ export async function buildConsole() {
   const files: Map<string, string | Uint8Array> = new Map(
     used.map(({ path, contents }) => [`assets/${basename(path)}`, contents]),
   );
-  const assetOf = (name: string, extension) =>
+  const assetOf = (name: string, extension: string) =>
     [...files.keys()].find((path) => new RegExp(`/${name}-\\w+\\.${extension}$`).test(path));
   const page = readFileSync(join(root, SOURCES, 'index.html'), 'utf8');
   files.set(

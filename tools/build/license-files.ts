@@ -3,7 +3,7 @@
 import { copyFileSync, globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Metafile } from 'esbuild';
-import { root } from './input-hash.ts';
+import { root } from '../runtime/bootstrap.mjs';
 
 const INTRODUCTION = `Milena includes the third-party software below. The text of the Apache License 2.0 is in the file LICENSE.
 Packages that are loaded from node_modules at run time are not listed; see their own directories.`;
@@ -31,7 +31,7 @@ function copyrightHeaders(files: string[]) {
  * The notice of one package: its licence and NOTICE files, or else the headers of its bundled sources. Throws without any.
  */
 function packageNotice(directory: string, bundledFiles: string[]) {
-  const { name, version, license, author } = JSON.parse(read(directory, 'package.json'));
+  const { name, version, license, author }: Record<string, unknown> = JSON.parse(read(directory, 'package.json'));
   const files = readdirSync(join(root, directory)).filter((file) => /^(licen[cs]e|copying|notice)/i.test(file));
   const texts = files.length > 0 ? files.sort().map((file) => read(directory, file)) : copyrightHeaders(bundledFiles);
   // lz4js names its licence and its author in package.json only.

@@ -1,6 +1,6 @@
 // Bundles the worker thread of the schema engine, with the parsers of all schema formats (decision 85).
 import { build, type Metafile } from 'esbuild';
-import { root } from './input-hash.ts';
+import { root } from '../runtime/bootstrap.mjs';
 
 const SOURCES = 'libs/adapter/schema-formats/src';
 
@@ -12,7 +12,7 @@ export const SCHEMA_WORKER_FILE = 'schema-worker.js';
  * @param metafile of a build whose working directory is the repository
  */
 export const needsSchemaWorker = ({ outputs }: Metafile) =>
-  Object.values(outputs).some(({ inputs }) => inputs[`${SOURCES}/engine/schema-engine.ts`]?.bytesInOutput > 0);
+  Object.values(outputs).some(({ inputs }) => (inputs[`${SOURCES}/engine/schema-engine.ts`]?.bytesInOutput ?? 0) > 0);
 
 /** Builds the worker as one CommonJS script that loads only Node's own modules. `milena-kafka` runs it on Node 20. */
 export async function buildSchemaWorker() {
@@ -31,5 +31,5 @@ export async function buildSchemaWorker() {
     write: false,
     logLevel: 'warning',
   });
-  return { text: outputFiles[0].text, metafile };
+  return { text: outputFiles.map(({ text }) => text).join(''), metafile };
 }

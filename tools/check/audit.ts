@@ -2,12 +2,18 @@
 // --if-served   only warn if the registry serves no advisories, as is common for mirrors
 import { spawnSync } from 'node:child_process';
 
+type Advisory = Record<'severity' | 'name' | 'title' | 'url', string>;
+interface AuditReport {
+  vulnerabilities?: Record<string, { via: (Advisory | string)[] }>;
+  message?: string;
+}
+
 const GRAVE = ['moderate', 'high', 'critical'];
 
 // In offline mode npm would skip the request and report no advisories.
 const args = ['audit', '--omit', 'dev', '--package-lock-only', '--offline=false', '--json'];
 const { stdout } = spawnSync('npm', args, { encoding: 'utf8' });
-const { vulnerabilities, message } = JSON.parse(stdout);
+const { vulnerabilities, message }: AuditReport = JSON.parse(stdout);
 if (vulnerabilities === undefined) {
   console.log(`NOT AUDITED: the registry gives no advisories (${message})`);
   process.exit(process.argv.includes('--if-served') ? 0 : 1);

@@ -2,7 +2,12 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KeyTable } from '@milena/config-schema';
-import * as TABLES from '../../libs/foundation/config-schema/src/config-tables.ts';
+import {
+  CLIENT_METRICS_KEYS,
+  GROUP_CONFIG_KEYS,
+  SERVER_KEYS,
+  TOPIC_KEYS,
+} from '../../libs/foundation/config-schema/src/config-tables.ts';
 import { TOPIC_SYNONYMS } from '../../libs/foundation/config-schema/src/topic-synonyms.ts';
 
 const ROOT = join(__dirname, '..', '..');
@@ -40,17 +45,20 @@ function isNamed(key: string): boolean {
 /** Whether a server config is the default of a topic config, or the default or a bound of a group config. */
 function isInherited(key: string): boolean {
   const [, protocol, rest] = /^group\.(\w+)\.(?:min\.|max\.)?(.*)$/.exec(key) ?? [];
-  if ([`${protocol}.${rest}`, `${protocol}.num.${rest}`].some((each) => each in TABLES.GROUP_CONFIG_KEYS)) return true;
+  if ([`${protocol}.${rest}`, `${protocol}.num.${rest}`].some((each) => each in GROUP_CONFIG_KEYS)) return true;
   return Object.values(TOPIC_SYNONYMS).some((synonyms) => synonyms.some((synonym) => synonym.key === key));
 }
 
-describe.each(Object.entries<KeyTable>(TABLES))('%s', (name, table) => {
-  it('has only configs that production code reads, or that are marked idle', () => {
-    const active = Object.keys(table).filter((key) => table[key].idle === undefined && key !== IGNORED);
-    expect(active.filter((key) => !isNamed(key) && !(name === 'SERVER_KEYS' && isInherited(key)))).toEqual([]);
-  });
+describe.each(Object.entries<KeyTable>({ CLIENT_METRICS_KEYS, GROUP_CONFIG_KEYS, SERVER_KEYS, TOPIC_KEYS }))(
+  '%s',
+  (name, table) => {
+    it('has only configs that production code reads, or that are marked idle', () => {
+      const active = Object.keys(table).filter((key) => table[key]!.idle === undefined && key !== IGNORED);
+      expect(active.filter((key) => !isNamed(key) && !(name === 'SERVER_KEYS' && isInherited(key)))).toEqual([]);
+    });
 
-  it('describes each config in complete sentences', () => {
-    expect(Object.keys(table).filter((key) => !/^\S+ .*\.$/.test(table[key].doc))).toEqual([]);
-  });
-});
+    it('describes each config in complete sentences', () => {
+      expect(Object.keys(table).filter((key) => !/^\S+ .*\.$/.test(table[key]!.doc))).toEqual([]);
+    });
+  },
+);

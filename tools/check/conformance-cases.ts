@@ -1,5 +1,6 @@
 // Part of `npm run check`: the conformance cases have valid declarations, each runs secured or has a reason not to, and
 // the core tier fits its share of the gate.
+import { distancesFromChange } from '../conformance/runner/distances-from-change.ts';
 import { readDurations } from '../conformance/runner/durations.ts';
 import { findCases } from '../conformance/runner/find-cases.ts';
 import { findUnexplained, NOT_SECURED } from '../conformance/runner/not-secured.ts';
@@ -12,6 +13,9 @@ for (const problem of findUnexplained(cases, NOT_SECURED)) {
   console.error(`tools/conformance/runner/not-secured.ts: ${problem}`);
   process.exitCode = 1;
 }
+
+// Throws if the table of areas is out of date.
+await distancesFromChange(cases, []);
 
 const core = cases.filter(({ tier }) => tier === 'core');
 const seconds = plannedSeconds(core, readDurations());

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runStages } from './run-stages.ts';
+import { runStages, type Stage } from './run-stages.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'milena-ci-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -15,11 +15,11 @@ function reporting(text: string, code: number) {
   return { command: `sh ${script}`, report };
 }
 
-const jestReport = (counts) =>
+const jestReport = (counts: Record<string, number>) =>
   JSON.stringify({ numFailedTests: 0, numRuntimeErrorTestSuites: 0, numPendingTests: 0, numTodoTests: 0, ...counts });
 
-function run(...stages) {
-  const lines = [];
+function run(...stages: Stage[]) {
+  const lines: string[] = [];
   return { isGreen: runStages(stages, (line) => lines.push(line)), closingLine: lines.at(-1) };
 }
 

@@ -45,7 +45,7 @@ export function runStages(stages: Stage[], print: (line: string) => void = conso
       const counts = isAborted ? { passed: 0, failed: 0, skipped: 1 } : runStep(command, step.report, print);
       const outcome = isAborted ? 'not run' : counts.failed > 0 ? 'FAILED' : 'ok';
       rows.push(`${clock(elapsed() - stepStart)}    ${outcome.padEnd(7)} ${command}`);
-      for (const key of Object.keys(total)) total[key] += counts[key];
+      for (const key of ['passed', 'failed', 'skipped'] as const) total[key] += counts[key];
       if (failFast && counts.failed > 0) isAborted = true;
     }
     summary.push(`${clock(elapsed() - stageStart)}  ${name}`, ...rows);
@@ -58,7 +58,7 @@ export function runStages(stages: Stage[], print: (line: string) => void = conso
 const clock = (seconds: number) =>
   `${Math.floor(seconds / 60)}:${`${Math.floor(seconds % 60)}`.padStart(2, '0')}`.padStart(6);
 
-function runStep(command: string, report, print): Counts {
+function runStep(command: string, report: string | undefined, print: (line: string) => void): Counts {
   if (report !== undefined) rmSync(report, { force: true });
   const [program = '', ...args] = command.split(' ');
   const { status, error } = spawnSync(program, args, { stdio: 'inherit', timeout: STEP_TIMEOUT_MS });
@@ -73,7 +73,9 @@ function runStep(command: string, report, print): Counts {
   return status === 0 ? counts : { ...counts, failed: Math.max(1, counts.failed) };
 }
 
-function readCounts(report): Counts | undefined {
+type JestCounts = Record<`num${'Passed' | 'Failed' | 'Pending' | 'Todo'}Tests` | 'numRuntimeErrorTestSuites', number>;
+
+function readCounts(report: string): Counts | undefined {
   const text = existsSync(report) ? readFileSync(report, 'utf8') : '';
   const junit = /<testsuite [^>]*tests="(\d+)" failures="(\d+)" skipped="(\d+)"/.exec(text);
   if (junit !== null) {
@@ -81,7 +83,7 @@ function readCounts(report): Counts | undefined {
     return { passed: tests - failed - skipped, failed, skipped };
   }
   try {
-    const jest = JSON.parse(text);
+    const jest: JestCounts = JSON.parse(text);
     const failed = jest.numFailedTests + jest.numRuntimeErrorTestSuites;
     return { passed: jest.numPassedTests, failed, skipped: jest.numPendingTests + jest.numTodoTests };
   } catch {

@@ -1,4 +1,4 @@
-// `.ci/run`: the CI gate and the full run. Uses Node 20's built-ins only, because nothing is installed yet.
+// `.ci/run`: the CI gate and the full run.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { runStages, type Stage } from './run-stages.ts';
@@ -45,6 +45,6 @@ function main(args: string[]) {
   return runStages(stages) ? 0 : 1;
 }
 
-// No step may take its result from a cache or from the Nx daemon of another checkout.
-Object.assign(process.env, { NX_SKIP_NX_CACHE: 'true', NX_DAEMON: 'false' });
+// No step may take its result from a cache.
+process.env.NX_SKIP_NX_CACHE = 'true';
 process.exitCode = main(process.argv.slice(2));

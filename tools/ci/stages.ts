@@ -1,7 +1,7 @@
 // What the CI gate and the full run consist of (docs/internals/testing.md).
 import { readDurations } from '../conformance/runner/durations.ts';
 import { commitNumber, lastRelease } from './commit.ts';
-import type { Stage } from './run-stages.ts';
+import type { Stage, Step } from './run-stages.ts';
 
 /** Where the steps write their reports. */
 export const REPORTS = 'dist/ci';
@@ -20,7 +20,7 @@ const sim = (options: string) => ({ command: `npm run -s sim -- ${options}` });
 const systemPackages = { command: 'bash tools/ci/install-system-packages.sh' };
 const fullRunPackages = { command: `${systemPackages.command} --full` };
 
-function conformance(name, options: (elapsedSeconds: number) => string) {
+function conformance(name: string | number, options: (elapsedSeconds: number) => string): Step {
   const report = `${REPORTS}/conformance-${name}.xml`;
   return {
     command: (elapsed) => `npm run -s conformance -- ${options(elapsed)} --all-needs --junit ${report}`,
@@ -40,7 +40,7 @@ const quick: Stage = {
     { command: 'npm run -s check' },
     { command: 'npm run -s docs -- --build' },
     { command: 'npm run -s audit -- --if-served' },
-    { command: `npm test -- --json --outputFile=${REPORTS}/jest.json`, report: `${REPORTS}/jest.json` },
+    { command: 'npm test', report: `${REPORTS}/jest.json` },
   ],
 };
 
@@ -87,7 +87,7 @@ export function gateStages(): Stage[] {
 /** The parts of the full run. Each one runs alone on a clean clone, in about an hour or less on two cores. */
 export function fullStages(): Stage[] {
   const first = commitNumber();
-  const profiles = (seedCounts) =>
+  const profiles = (seedCounts: Record<string, number>) =>
     Object.entries(seedCounts).map(([profile, seeds]) => sim(`--profile ${profile} --seeds ${seeds} --from ${first}`));
   const { cases } = readDurations();
   const shards = Math.ceil(Object.values(cases).reduce((sum, seconds) => sum + seconds, 1) / SHARD_SECONDS);

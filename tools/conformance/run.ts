@@ -1,10 +1,12 @@
 // `npm run conformance`: runs unmodified clients and Apache Kafka's own tools against real Milena processes.
+import { randomInt } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildIfChanged } from '../build/if-changed.ts';
 import { changedPaths, commitNumber } from '../ci/commit.ts';
 import { unmet, unsupported } from './harness/prerequisites.ts';
+import { distancesFromChange } from './runner/distances-from-change.ts';
 import { readDurations, writeDurations } from './runner/durations.ts';
 import { findCases, TIERS, type Case } from './runner/find-cases.ts';
 import { junitReport, type CaseResult } from './runner/junit-report.ts';
@@ -19,8 +21,9 @@ Runs every case, or those that the options select.
   --only TEXT      cases whose name contains TEXT; may be repeated
   --tier TIER      cases of one tier: ${TIERS.join(', ')}
   --shard I/N      part I of N parts of about equal duration
-  --seconds N      as many cases as fit into N seconds: those that cover changed paths, then a rotation by commit
+  --seconds N      as many cases as fit into N seconds: those closest to the change, then a rotation by commit
   --rounds N       the long version of the cases that have one, without a timeout
+  --seed N         repeat the random choices of an earlier run; a failure prints its seed
   --all-needs      fail a case whose prerequisites cannot be installed, instead of skipping it;
                    a case that the machine's kernel cannot run is still skipped
   --junit FILE     write a JUnit XML report
@@ -35,7 +38,7 @@ const durations = readDurations();
 const options = readOptions();
 const results: CaseResult[] = [];
 
-function exitWithUsageError(message): never {
+function exitWithUsageError(message: unknown): never {
   console.error(`conformance: ${message}\nRun \`npm run conformance -- --help\` for the options.`);
   process.exit(2);
 }
@@ -51,6 +54,7 @@ function readOptions() {
         shard: { type: 'string', default: '1/1' },
         seconds: { type: 'string' },
         rounds: { type: 'string' },
+        seed: { type: 'string' },
         'all-needs': { type: 'boolean' },
         junit: { type: 'string' },
         record: { type: 'boolean' },
@@ -63,19 +67,20 @@ function readOptions() {
     if (values.record && values.rounds !== undefined) throw new Error('--record cannot be combined with --rounds');
     const seconds = integer('seconds', values.seconds, 0);
     const rounds = integer('rounds', values.rounds, 1);
-    return { ...values, shard: { index, count }, seconds, rounds };
+    const seed = integer('seed', values.seed, 0) ?? randomInt(2 ** 31);
+    return { ...values, shard: { index, count }, seconds, rounds, seed };
   } catch (error) {
     exitWithUsageError(error instanceof Error ? error.message : error);
   }
 }
 
-function integer(name: string, text, min: number) {
+function integer(name: string, text: string | undefined, min: number) {
   if (text === undefined) return undefined;
   if (/^\d+$/.test(text) && Number(text) >= min) return Number(text);
   throw new Error(`--${name} must be an integer of at least ${min}, but is ${text}`);
 }
 
-function select(all: Case[]) {
+async function select(all: Case[]) {
   const { only = [''], tier, shard, seconds } = options;
   const unknown = only.find((text) => !all.some(({ name }) => name.includes(text)));
   if (unknown !== undefined) exitWithUsageError(`no case has "${unknown}" in its name; --list shows the names`);
@@ -87,9 +92,9 @@ function select(all: Case[]) {
   if (seconds === undefined) return { selected: cases, omitted: [] };
   // The gate runs the core tier first, which installs its prerequisites.
   const installed = all.filter((each) => each.tier === 'core').flatMap(({ needs }) => needs);
-  const changed = changedPaths();
+  const distances = await distancesFromChange(cases, changedPaths());
   const seed = commitNumber();
-  return selectRotation(cases, { changed, seed, budgetSeconds: seconds, durations, installed });
+  return selectRotation(cases, { distances, seed, budgetSeconds: seconds, durations, installed });
 }
 
 function list(cases: Case[]) {
@@ -112,7 +117,7 @@ function report(result: CaseResult) {
 
 /** Reports the cases that no installation would let this machine run as skipped, and returns the others. */
 function skipUnsupported(cases: Case[]) {
-  const runnable = [];
+  const runnable: Case[] = [];
   for (const each of cases) {
     const reason = unsupported(each.needs);
     if (reason === undefined) runnable.push(each);
@@ -143,8 +148,9 @@ async function runLane(cases: Case[]) {
     } else if (process.uptime() + expectedSeconds(each, durations) > (options.seconds ?? Infinity) * OVERRUN_MAX) {
       report({ name, outcome: 'skipped', seconds: 0, reason: 'earlier cases took longer than their recorded time' });
     } else {
-      const { seconds, notes, error } = await runCase(each, options.rounds);
-      report({ name, outcome: error === undefined ? 'passed' : 'failed', seconds, notes, reason: error });
+      const { seconds, notes, error } = await runCase(each, options);
+      if (error === undefined) report({ name, outcome: 'passed', seconds, notes });
+      else report({ name, outcome: 'failed', seconds, notes, reason: `with --seed ${options.seed}: ${error}` });
     }
   }
 }
@@ -159,7 +165,7 @@ function recordDurations(all: Case[]) {
 async function main() {
   if (options.help) return console.log(USAGE);
   const all = await findCases();
-  const { selected, omitted } = select(all);
+  const { selected, omitted } = await select(all);
   if (options.list) return list(selected);
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => (abortCases(), process.exit(130)));
   buildIfChanged();
@@ -169,7 +175,7 @@ async function main() {
   await runLane(alone);
   await Promise.all([runLane(quiet), runLane(busy)]);
   for (const { name } of omitted)
-    report({ name, outcome: 'skipped', seconds: 0, reason: 'it covers a changed path, but no time is left' });
+    report({ name, outcome: 'skipped', seconds: 0, reason: 'it tests what changed, but no time is left' });
   if (options.record) recordDurations(all);
   if (options.junit !== undefined) {
     mkdirSync(dirname(options.junit), { recursive: true });

@@ -6,22 +6,21 @@ import {
   helpForFinding,
   LOCAL_DOCS_URL,
   urlOfPage,
-} from '../../apps/console/src/help/manual-pages.js';
-import type { Page } from '../conformance/harness/admin-api-page/run-section.ts';
+} from '../../apps/console/src/help/manual-pages.ts';
 import { anchorsOf } from '../tidy/links.ts';
 import { DEFAULT_PORT } from './serve-site.ts';
 
 const read = (path: string) => readFileSync(`${__dirname}/../../${path}`, 'utf8');
 
 /** The anchors of a page's headings, and those that the site gives to the codes in the first column of a table. */
-function anchorsOnSite(page: Page) {
+function anchorsOnSite(page: string) {
   const markdown = read(`docs/${page}`);
   const firstCells = [...markdown.matchAll(/^\| (`.*?) \|/gm)].map(([, cell]) => cell).join();
   return [...anchorsOf(markdown), ...(firstCells.match(/[A-Z]+_\w+/g) ?? [])];
 }
 
-function isMissing(link) {
-  const [page, anchor] = link.split('#');
+function isMissing(link: string) {
+  const [page = '', anchor = ''] = link.split('#');
   return !anchorsOnSite(page).includes(anchor);
 }
 

@@ -15,10 +15,10 @@ const REPOSITORY = {
   'docs/decisions/0001-a.md': '# 1\n',
 };
 
-function read(changes) {
-  const files = { ...REPOSITORY, ...changes };
+function read(changes: Record<string, string>) {
+  const files: Record<string, string> = { ...REPOSITORY, ...changes };
   const manual = Object.keys(files).filter((path) => path.startsWith('docs/'));
-  return readSite({ manual, exists: (path) => path in files, read: (path) => files[path] });
+  return readSite({ manual, exists: (path) => path in files, read: (path) => files[path]! });
 }
 
 it('derives the navigation from the index, and publishes the pages outside docs that it lists', () => {

@@ -33,7 +33,7 @@ export function sitePathOf(path: string) {
 
 /** The links to Markdown files in `markdown`, a part of the page at `path`. */
 function linksIn(markdown: string, path: string) {
-  return [...markdown.matchAll(/\[([^\]]+)\]\(([^):#]+\.md)[^)]*\)/g)].map(([, text, target]) => ({
+  return [...markdown.matchAll(/\[([^\]]+)\]\(([^):#]+\.md)[^)]*\)/g)].map(([, text = '', target = '']) => ({
     text: text.replaceAll('`', ''),
     path: posix.join(posix.dirname(path), target),
   }));
@@ -48,7 +48,7 @@ export function readSite(files: Files) {
     .read(INDEX)
     .split(/^## /m)
     .slice(1)
-    .map((section) => ({ title: section.split('\n')[0].trim(), links: linksIn(section, INDEX) }));
+    .map((section) => ({ title: section.replace(/\n[^]*/, '').trim(), links: linksIn(section, INDEX) }));
   const listed = sections.flatMap(({ links }) => links.map(({ path }) => path)).filter(files.exists);
   // A directory with an index of its own, such as the decision records, has one entry in the navigation.
   const listedBelow = listed

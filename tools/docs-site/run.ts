@@ -32,7 +32,7 @@ function readOptions() {
       },
     }).values;
   } catch (error) {
-    return fail(`${error.message}\n${USAGE}`, 2);
+    return fail(`${error instanceof Error ? error.message : error}\n${USAGE}`, 2);
   }
 }
 

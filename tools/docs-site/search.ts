@@ -5,15 +5,15 @@ const HEADING = /<h(\d) id="([^"]*)"[^>]*>(.*?)<a class="header-anchor".*?<\/h\1
 const ROW_WITH_NAME = /<tr>\s*<td[^>]*><code id=.*?<\/tr>/gs;
 
 /** Entities stay as they are, because the search dialog shows titles as HTML. */
-const withoutTags = (html) => html.replace(/<\/(?:td|th|text|tspan)>/g, ' ').replace(/<[^>]*>/g, '');
-const searchableText = (html) => withoutTags(html).replace(/&#?\w+;/g, ' ');
+const withoutTags = (html: string) => html.replace(/<\/(?:td|th|text|tspan)>/g, ' ').replace(/<[^>]*>/g, '');
+const searchableText = (html: string) => withoutTags(html).replace(/&#?\w+;/g, ' ');
 
 /** Yields a search result for each heading of a page, and for each name that a row of a table defines. */
-function* splitIntoResults(_file, html) {
+function* splitIntoResults(_file: string, html: string) {
   const parts = html.split(HEADING).slice(1);
   let path: string[] = [];
   for (let index = 0; index < parts.length; index += 4) {
-    const [level, anchor, heading, content] = parts.slice(index, index + 4);
+    const [level, anchor, heading = '', content = ''] = parts.slice(index, index + 4);
     path = [...path.slice(0, Number(level) - 1), withoutTags(heading).trim()];
     yield {
       anchor: level === '1' ? '' : anchor,
@@ -36,7 +36,7 @@ export const MINI_SEARCH = {
         ...new Set([term, term.replace(/^_+/, ''), ...(term.match(/[^._]+/g) ?? [])]),
       ]),
     // Drops filler words, and the endings in which "rotate", "rotating" and "rotation" differ.
-    processTerm: (term) => {
+    processTerm: (term: string) => {
       const word = term.toLowerCase();
       if (/^(a|an|and|are|can|do|does|for|how|i|in|is|it|my|of|on|or|the|to|what|with)$/.test(word)) return null;
       return /[._]/.test(word) ? word : word.replace(/(?<=\w{3})(ions?|ing|ies|ed|es|(?<!s)s|e|y)$/, '');
@@ -45,16 +45,16 @@ export const MINI_SEARCH = {
   searchOptions: {
     // A name in a query matches only that name, and not every text with one of its words.
     // Java's NotEnoughReplicasException is the error NOT_ENOUGH_REPLICAS.
-    tokenize: (query) =>
+    tokenize: (query: string) =>
       query
-        .replace(/(\w+)Exception\b/g, (_, name) => name.replace(/(?<=[a-z])(?=[A-Z])/g, '_'))
+        .replace(/(\w+)Exception\b/g, (_, name: string) => name.replace(/(?<=[a-z])(?=[A-Z])/g, '_'))
         .match(/_*[\p{L}\p{N}]+(?:[._]+[\p{L}\p{N}]+)*/gu) ?? [],
-    prefix: (_term, index: number, terms) => index === terms.length - 1,
-    fuzzy: (term) => (term.length > 4 ? 1 : false),
+    prefix: (_term: string, index: number, terms: string[]) => index === terms.length - 1,
+    fuzzy: (term: string) => (term.length > 4 ? 1 : false),
     weights: { prefix: 0.25, fuzzy: 0.1 },
     boost: { title: 4, titles: 1, text: 1 },
     // Pages about tasks come before the generated reference, and that comes before the internals.
-    boostDocument: (id, term) => {
+    boostDocument: (id: string, term: string) => {
       const isName = /[._]/.test(term);
       if (id.startsWith('/internals/decisions/')) return 0.3;
       if (/^\/(internals\/|contributing|reference\/(admin-api|licences|traces))/.test(id)) return 0.5;

@@ -1,14 +1,14 @@
 // Serves the built site as GitHub Pages does. VitePress's own preview server would listen on all interfaces.
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join } from 'node:path';
 
 /** The web console suggests this port while `admin.docs.url` is not set. */
 export const DEFAULT_PORT = 9680;
 
-const CONTENT_TYPES = {
+const CONTENT_TYPES: Record<string, string> = {
   '.css': 'text/css',
   '.html': 'text/html; charset=utf-8',
   '.js': 'text/javascript',
@@ -23,9 +23,9 @@ const CONTENT_TYPES = {
  * @param options `base` begins and ends with a slash. Port 0 selects a free port.
  */
 export async function serveSite(directory: string, { base, port }: { base: string; port: number }) {
-  async function respond(request, response) {
+  async function respond(request: IncomingMessage, response: ServerResponse) {
     // The parser removes `..` segments, and the path is never decoded, so it stays inside the directory.
-    const requested = URL.parse(request.url, 'http://localhost')?.pathname.replace(/\/$/, '/index') ?? '';
+    const requested = URL.parse(request.url ?? '', 'http://localhost')?.pathname.replace(/\/$/, '/index') ?? '';
     const path = extname(requested) === '' ? `${requested}.html` : requested;
     const read = (file: string) => readFile(join(directory, file)).catch(() => undefined);
     const body = path.startsWith(base) ? await read(path.slice(base.length)) : undefined;

@@ -1,8 +1,9 @@
 // Prettier plugin: a Markdown table whose padded columns would be wider than a line is written without padding.
+import type { Printer } from 'prettier';
 import { parsers, printers } from 'prettier/plugins/markdown';
 
 /** Prettier does so itself where prose is never wrapped; here only tables are printed that way. */
-const print = (path: string, options, printChild, args) =>
+const print: Printer<{ type: string }>['print'] = (path, options, printChild, args) =>
   printers.mdast.print(
     path,
     path.node.type === 'table' ? { ...options, proseWrap: 'never' } : options,

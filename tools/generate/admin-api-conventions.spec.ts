@@ -1,6 +1,6 @@
 // The conventions of docs/operate/admin-api.md#conventions, checked on the descriptors (decision 79). Each test lists
 // the elements that break its rule.
-import { getOption, ScalarType } from '@bufbuild/protobuf';
+import { getOption, ScalarType, type DescField, type DescMessage, type DescMethod } from '@bufbuild/protobuf';
 import { FeatureSet_FieldPresence, MethodOptions_IdempotencyLevel } from '@bufbuild/protobuf/wkt';
 import { field as fieldRules, message as messageRules } from '@bufbuild/protovalidate/gen/buf/validate/validate_pb.js';
 import { readFileSync } from 'node:fs';
@@ -8,7 +8,9 @@ import { join } from 'node:path';
 import { adminPackage, commentOf, loadAdminApi } from './admin-api-schema.ts';
 import { root } from './load-source.ts';
 
-let methods, fields, requestFields;
+let methods: DescMethod[];
+let fields: DescField[];
+let requestFields: DescField[];
 beforeAll(async () => {
   const api = await loadAdminApi();
 
@@ -17,14 +19,17 @@ beforeAll(async () => {
   requestFields = methods.flatMap(({ input }) => input.fields);
 }, 60_000);
 
-const nameOf = ({ parent, name }) => `${parent.name}.${name}`;
-const expectNone = (elements, isWrong) => expect(elements.filter(isWrong).map(nameOf)).toEqual([]);
+type Member = DescField | DescMethod;
+
+const nameOf = ({ parent, name }: Member) => `${parent.name}.${name}`;
+const expectNone = <Each extends Member>(elements: Each[], isWrong: (each: Each) => boolean) =>
+  expect(elements.filter(isWrong).map(nameOf)).toEqual([]);
 const named = (pattern: RegExp, among = fields) => among.filter(({ name }) => pattern.test(name));
-const isInteger = ({ scalar }) => scalar === ScalarType.INT32 || scalar === ScalarType.INT64;
-const isWellKnown = ({ message }, type: string) => message?.typeName === `google.protobuf.${type}`;
-/** @returns The rules of a field, whose shape depends on the field's type. */
-const rulesOf = (field): any => getOption(field, fieldRules);
-const namesOf = (message) => message.fields.map(({ name }) => name);
+const methodsNamed = (pattern: RegExp) => methods.filter(({ name }) => pattern.test(name));
+const isInteger = ({ scalar }: DescField) => scalar === ScalarType.INT32 || scalar === ScalarType.INT64;
+const isWellKnown = ({ message }: DescField, type: string) => message?.typeName === `google.protobuf.${type}`;
+const rulesOf = (field: DescField) => getOption(field, fieldRules).type;
+const namesOf = (message: DescMessage) => message.fields.map(({ name }) => name);
 
 describe('fields', () => {
   it('that refer to a topic or a partition hold its resource name', () => {
@@ -69,18 +74,18 @@ describe('fields', () => {
 
   it('have no prefix is_ or num_, and no unsigned type', () => {
     expectNone(named(/^(is|num)_/), () => true);
-    expectNone(fields, ({ scalar }) => /UINT|SINT|FIXED/.test(ScalarType[scalar] ?? ''));
+    expectNone(fields, ({ scalar }) => scalar !== undefined && /UINT|SINT|FIXED/.test(ScalarType[scalar]));
   });
 });
 
 describe('methods', () => {
   it('have no side effects if they get, list or watch', () => {
-    const reads = named(/^(Get|List|Watch)/, methods);
+    const reads = methodsNamed(/^(Get|List|Watch)/);
     expectNone(reads, ({ idempotency }) => idempotency !== MethodOptions_IdempotencyLevel.NO_SIDE_EFFECTS);
   });
 
   it('are paginated if they list, and take parent and not name', () => {
-    expectNone(named(/^List/, methods), ({ input, output }) => {
+    expectNone(methodsNamed(/^List/), ({ input, output }) => {
       const request = namesOf(input);
       const isPaginated = request.includes('page_size') && request.includes('page_token');
       return !isPaginated || !namesOf(output).includes('next_page_token') || request.includes('name');
@@ -90,11 +95,11 @@ describe('methods', () => {
   it('filter by the fields of their items', () => {
     const filtered = methods.filter(({ input }) => input.field.filter?.scalar === ScalarType.STRING);
     expectNone(filtered, ({ input, output }) => {
-      const item = output.fields[0].message;
+      const item = output.fields[0]!.message!;
       // A filter has no nested or repeated messages, so it names their fields directly.
       const nested = item.fields.flatMap(({ message }) => (message ? namesOf(message) : []));
       const known = [...namesOf(item), ...nested, ...nested.map((name) => `${name}s`)];
-      const listed = /Fields:([^.]+)/.exec(commentOf(input.field.filter))?.[1].match(/(?<=`)\w+(?=`)/g);
+      const listed = /Fields:([^.]+)/.exec(commentOf(input.field.filter!))?.[1]!.match(/(?<=`)\w+(?=`)/g);
       return !listed?.every((name) => known.includes(name));
     });
   });
@@ -108,17 +113,24 @@ describe('methods', () => {
 describe('validation rules', () => {
   it('check every resource name, because handlers parse it without a check', () => {
     const names = named(/^(name|parent|topic)$/, requestFields).filter(({ scalar }) => scalar === ScalarType.STRING);
-    expectNone(names, (field) => rulesOf(field).type.value?.$unknown === undefined);
+    expectNone(names, (field) => rulesOf(field).value?.$unknown === undefined);
   });
 
   it('limit every repeated field to at most 10,000 elements', () => {
     const lists = requestFields.filter(({ fieldKind }) => fieldKind === 'list');
-    expectNone(lists, (field) => !((rulesOf(field).type.value?.maxItems || Infinity) <= 10_000));
+    expectNone(lists, (field) => {
+      const rules = rulesOf(field);
+      return !(rules.case === 'repeated' && rules.value.maxItems > 0n && rules.value.maxItems <= 10_000n);
+    });
   });
 
   it('reject unknown enum values', () => {
     const enums = requestFields.filter((field) => field.enum !== undefined);
-    expectNone(enums, (field) => !(rulesOf(field).type.value?.items ?? rulesOf(field)).type.value?.definedOnly);
+    expectNone(enums, (field) => {
+      const rules = rulesOf(field);
+      const ofValue = rules.case === 'repeated' ? rules.value.items?.type : rules;
+      return !(ofValue?.case === 'enum' && ofValue.value.definedOnly);
+    });
   });
 
   it('limit every page size, filter, time and duration', () => {
@@ -128,7 +140,7 @@ describe('validation rules', () => {
         isWellKnown(field, 'Timestamp') ||
         isWellKnown(field, 'Duration'),
     );
-    expectNone(limited, (field) => rulesOf(field).type.case === undefined);
+    expectNone(limited, (field) => rulesOf(field).case === undefined);
   });
 
   it('of a whole request name the field to correct', () => {

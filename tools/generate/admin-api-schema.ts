@@ -1,5 +1,5 @@
 // The services, messages and enums of the admin API with their comments, read from the descriptors that reflection serves.
-import { createFileRegistry, fromBinary } from '@bufbuild/protobuf';
+import { createFileRegistry, fromBinary, type AnyDesc, type DescFile } from '@bufbuild/protobuf';
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { sourcePath } from '../build/descriptors.mjs';
 import { loadSource } from './load-source.ts';
@@ -8,7 +8,7 @@ export const adminPackage = 'milena.admin.v1';
 
 /** Returns the descriptors of the admin API. Nested messages and enums are listed too; each list is sorted by name. */
 export async function loadAdminApi() {
-  const { DESCRIPTOR_SET } = await loadSource('libs/format/proto/src/descriptor-set.js');
+  const { DESCRIPTOR_SET } = await loadSource<{ DESCRIPTOR_SET: string }>('libs/format/proto/src/descriptor-set.js');
   const registry = createFileRegistry(fromBinary(FileDescriptorSetSchema, Buffer.from(DESCRIPTOR_SET, 'base64')));
   const types = [...registry]
     .filter(({ file }) => file.proto.package === adminPackage)
@@ -21,10 +21,13 @@ export async function loadAdminApi() {
   };
 }
 
-/** Returns the comment above a service, method, message, field, oneof, enum or enum value, with its line breaks. */
-export function commentOf(element) {
+/** A service, method, message, field, oneof, enum or enum value. */
+export type Element = Exclude<AnyDesc, DescFile>;
+
+/** Returns the comment above an element, with its line breaks. */
+export function commentOf(element: Element) {
   const path = `${sourcePath(element)}`;
-  const { sourceCodeInfo } = (element.file ?? element.parent.file).proto;
-  const location = sourceCodeInfo.location.find((each) => `${each.path}` === path);
+  const { sourceCodeInfo } = ('file' in element ? element : element.parent).file.proto;
+  const location = sourceCodeInfo?.location.find((each) => `${each.path}` === path);
   return (location?.leadingComments ?? '').replace(/^ /gm, '').trim();
 }

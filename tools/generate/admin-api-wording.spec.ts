@@ -14,7 +14,9 @@ const OTHER_MEANINGS = new Set([
   ...['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL', 'ACL', 'ISR', 'JSON'],
 ]);
 
-let api, shortNames, fieldNames;
+let api: Awaited<ReturnType<typeof loadAdminApi>>;
+let shortNames: Set<string>;
+let fieldNames: Set<string>;
 beforeAll(async () => {
   api = await loadAdminApi();
   const short = api.enums.flatMap(({ values }) => values.filter(({ name, localName }) => name !== localName));
@@ -29,9 +31,9 @@ function gatewayStrings() {
   const listed = execFileSync('git', ['ls-files', '-co', '--exclude-standard', 'libs/server/gateway-*.ts'], {
     cwd: root,
   });
-  const strings = [];
+  const strings: { path: string; text: string; callee: string | undefined }[] = [];
   for (const path of `${listed}`.split('\n').filter((each) => each !== '' && !/\.spec\.ts$|\/testing\//.test(each))) {
-    const visit = (node) => {
+    const visit = (node: ts.Node) => {
       if (ts.isStringLiteralLike(node) || ts.isTemplateLiteralToken(node)) {
         const call = ts.isCallExpression(node.parent) && node.parent.arguments[0] === node ? node.parent : undefined;
         strings.push({ path, text: node.text, callee: call?.expression.getText() });
@@ -45,7 +47,7 @@ function gatewayStrings() {
 }
 
 it('names enum values in full in proto comments', () => {
-  const comments = api.files.flatMap(({ proto }) => proto.sourceCodeInfo.location.map((each) => each.leadingComments));
+  const comments = api.files.flatMap(({ proto }) => proto.sourceCodeInfo!.location.map((each) => each.leadingComments));
   expect(comments.filter((comment) => shortNamesIn(comment).length > 0)).toEqual([]);
 });
 

@@ -1,9 +1,16 @@
 // Generates docs/reference/admin-api.md from proto/milena/admin/v1.
-import { ScalarType } from '@bufbuild/protobuf';
+import {
+  ScalarType,
+  type DescEnum,
+  type DescField,
+  type DescMessage,
+  type DescMethod,
+  type DescService,
+} from '@bufbuild/protobuf';
 import { MethodOptions_IdempotencyLevel } from '@bufbuild/protobuf/wkt';
 import { join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
-import { adminPackage, commentOf, loadAdminApi } from './admin-api-schema.ts';
+import { adminPackage, commentOf, loadAdminApi, type Element } from './admin-api-schema.ts';
 import { root } from './load-source.ts';
 
 export const adminApiPage = join(root, 'docs', 'reference', 'admin-api.md');
@@ -38,11 +45,11 @@ export async function renderAdminApiPage() {
   return format(blocks.join('\n\n'), { ...(await resolveConfig(adminApiPage)), parser: 'markdown' });
 }
 
-function serviceBlocks(service) {
+function serviceBlocks(service: DescService) {
   return [`## ${service.name}`, prose(service), ...service.methods.flatMap(methodBlocks)];
 }
 
-function methodBlocks(method) {
+function methodBlocks(method: DescMethod) {
   const isRead = method.idempotency === MethodOptions_IdempotencyLevel.NO_SIDE_EFFECTS;
   const response = method.methodKind === 'server_streaming' ? 'Stream of responses' : 'Response';
   return [
@@ -56,39 +63,40 @@ function methodBlocks(method) {
   ];
 }
 
-function enumBlocks(type) {
+function enumBlocks(type: DescEnum) {
   const rows = type.values.map((value) => [`\`${value.name}\``, cell(value)]);
   return [`### ${shortName(type)}`, prose(type), table(['value', 'description'], rows)];
 }
 
-function fieldTable({ fields }) {
+function fieldTable({ fields }: DescMessage) {
   if (fields.length === 0) return 'The message has no fields.';
   const rows = fields.map((field) => [`\`${field.name}\``, typeOf(field), `${cell(field)}${alternatives(field)}`]);
   return table(['field', 'type', 'description'], rows);
 }
 
-function alternatives(field) {
+function alternatives(field: DescField) {
   const others = field.oneof?.fields.filter((each) => each !== field) ?? [];
   return others.length === 0 ? '' : ` Excludes ${others.map(({ name }) => `\`${name}\``).join(', ')}.`;
 }
 
-function typeOf(field) {
-  const named = field.message ?? field.enum;
-  const element = named === undefined ? ScalarType[field.scalar].toLowerCase() : link(named);
+function typeOf(field: DescField) {
+  const element =
+    field.scalar === undefined ? link(field.message ?? field.enum) : ScalarType[field.scalar].toLowerCase();
   if (field.fieldKind === 'map') return `map of ${ScalarType[field.mapKey].toLowerCase()} to ${element}`;
   if (field.fieldKind === 'list') return `repeated ${element}`;
   return field.proto.proto3Optional ? `optional ${element}` : element;
 }
 
-const shortName = ({ typeName }) => typeName.slice(adminPackage.length + 1);
+const shortName = ({ typeName }: { typeName: string }) => typeName.slice(adminPackage.length + 1);
 
-function link(type) {
+function link(type: DescService | DescMessage | DescEnum) {
   if (!type.typeName.startsWith(adminPackage)) return type.name;
   return `[${shortName(type)}](#${shortName(type).replaceAll('.', '').toLowerCase()})`;
 }
 
 /** Returns an element's comment as Markdown. Outside code spans, `<` would start an HTML tag. */
-const prose = (element) => commentOf(element).replace(/`[^`]*`|</g, (found) => (found === '<' ? '&lt;' : found));
-const cell = (element) => prose(element).replace(/\s+/g, ' ').replaceAll('|', '\\|');
-const table = (head: string[], rows) =>
+const prose = (element: Element) =>
+  commentOf(element).replace(/`[^`]*`|</g, (found) => (found === '<' ? '&lt;' : found));
+const cell = (element: Element) => prose(element).replace(/\s+/g, ' ').replaceAll('|', '\\|');
+const table = (head: string[], rows: string[][]) =>
   [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');

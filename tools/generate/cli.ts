@@ -1,5 +1,7 @@
 // Renders docs/reference/cli.md from the command definitions of apps/milena.
 import { join } from 'node:path';
+import type { Command } from 'commander';
+import type { Plugin } from 'esbuild';
 import { format, resolveConfig } from 'prettier';
 import { loadSource, root } from './load-source.ts';
 
@@ -9,20 +11,25 @@ export const cliPage = join(root, 'docs', 'reference', 'cli.md');
 const HELP_WIDTH = 110;
 
 /** Leaves out the command implementations, which the definitions load with import() and the help does not need. */
-const definitionsOnly = {
+const definitionsOnly: Plugin = {
   name: 'definitions-only',
   setup: (build) =>
     build.onResolve({ filter: /./ }, ({ kind }) => (kind === 'dynamic-import' ? { external: true } : undefined)),
 };
 
+interface Subcommand {
+  command: Command;
+  path: string[];
+}
+
 /** Lists a command and its subcommands, depth first, without the hidden ones. */
-function commandsOf(command, path = [command.name()]) {
+function commandsOf(command: Command, path = [command.name()]): Subcommand[] {
   const visible = command.createHelp().visibleCommands(command);
   const subcommands = command.commands.filter((each) => visible.includes(each));
   return [{ command, path }, ...subcommands.flatMap((each) => commandsOf(each, [...path, each.name()]))];
 }
 
-function section({ command, path }) {
+function section({ command, path }: Subcommand) {
   let help = '';
   command.configureOutput({
     writeOut: (text: string) => (help += text),
@@ -35,7 +42,10 @@ function section({ command, path }) {
 
 /** Returns the text of the CLI reference. */
 export async function renderCliPage() {
-  const { createProgram } = await loadSource('apps/milena/src/program.ts', [definitionsOnly]);
+  const { createProgram } = await loadSource<{ createProgram(context: { environment: NodeJS.ProcessEnv }): Command }>(
+    'apps/milena/src/program.ts',
+    [definitionsOnly],
+  );
   const commands = commandsOf(createProgram({ environment: {} }));
   const index = commands
     .filter(({ path }) => path.length === 2)

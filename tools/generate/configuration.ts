@@ -1,13 +1,19 @@
 // The text of docs/reference/configuration.md, rendered from the definition table of libs/foundation/config-schema.
 import { join } from 'node:path';
+import type { KeyDefinition, KeyTable } from '@milena/config-schema';
 import { format, resolveConfig } from 'prettier';
+import type * as tables from '../../libs/foundation/config-schema/src/config-tables.ts';
+import type * as parseValue from '../../libs/foundation/config-schema/src/parse-value.ts';
+import type * as synonyms from '../../libs/foundation/config-schema/src/topic-synonyms.ts';
+import type * as unsupported from '../../libs/foundation/config-schema/src/unsupported-keys.ts';
 import { loadSource, root } from './load-source.ts';
 
-const loadSchema = (file: string) => loadSource(`libs/foundation/config-schema/src/${file}.ts`);
-const { CLIENT_METRICS_KEYS, GROUP_CONFIG_KEYS, SERVER_KEYS, TOPIC_KEYS } = await loadSchema('config-tables');
-const { validValuesText } = await loadSchema('parse-value');
-const { TOPIC_SYNONYMS } = await loadSchema('topic-synonyms');
-const { UNSUPPORTED_KEYS } = await loadSchema('unsupported-keys');
+const loadSchema = <Module>(file: string) => loadSource<Module>(`libs/foundation/config-schema/src/${file}.ts`);
+const { CLIENT_METRICS_KEYS, GROUP_CONFIG_KEYS, SERVER_KEYS, TOPIC_KEYS } =
+  await loadSchema<typeof tables>('config-tables');
+const { validValuesText } = await loadSchema<typeof parseValue>('parse-value');
+const { TOPIC_SYNONYMS } = await loadSchema<typeof synonyms>('topic-synonyms');
+const { UNSUPPORTED_KEYS } = await loadSchema<typeof unsupported>('unsupported-keys');
 
 /** Path of the page in the repository. */
 export const configurationPage = join(root, 'docs', 'reference', 'configuration.md');
@@ -91,7 +97,7 @@ function renderConfiguration() {
   ].join('\n');
 }
 
-function plainTable(table) {
+function plainTable(table: KeyTable) {
   return [
     '| name | default | valid values | description |',
     '|---|---|---|---|',
@@ -104,48 +110,48 @@ function plainTable(table) {
   ];
 }
 
-function rows(table, cells) {
+function rows(table: KeyTable, cells: (entry: [string, KeyDefinition]) => string[]) {
   return Object.entries(table)
     .sort(([left], [right]) => (left < right ? -1 : 1))
     .map((entry) => `| ${cells(entry).join(' | ')} |`);
 }
 
-function withEffect(table) {
+function withEffect(table: KeyTable) {
   return Object.fromEntries(Object.entries(table).filter(([, { idle }]) => idle === undefined));
 }
 
 /** Renders the configs without effect as one list item per reason. */
-function idleReasons(table) {
-  const reasons = new Map();
+function idleReasons(table: KeyTable) {
+  const reasons = new Map<string, string[]>();
   for (const [key, { idle }] of Object.entries(table)) {
     if (idle !== undefined) reasons.set(idle, [...(reasons.get(idle) ?? []), key]);
   }
   return [...reasons].map(([why, keys]) => `- ${why.charAt(0).toUpperCase()}${why.slice(1)} ${nameList(keys)}`);
 }
 
-function nameList(keys) {
+function nameList(keys: readonly string[]) {
   return `${keys.map((key) => `\`${key}\``).join(', ')}.`;
 }
 
-function differences(table) {
+function differences(table: KeyTable) {
   return Object.entries(table)
     .filter(([, definition]) => definition.differs !== undefined)
     .sort(([left], [right]) => (left < right ? -1 : 1))
     .map(([key, definition]) => `- \`${key}\`: ${definition.differs ?? ''}`);
 }
 
-function defaultText(definition) {
+function defaultText(definition: KeyDefinition) {
   if (definition.required === true) return 'required';
   if (definition.default === undefined) return 'none';
   return definition.default === '' ? 'empty' : `\`${definition.default}\``;
 }
 
-function readersText({ scope }) {
+function readersText({ scope }: KeyDefinition) {
   if (scope === 'both') return 'broker, controller';
   return scope === 'all' ? 'every role' : scope;
 }
 
-function synonymText(key) {
-  const synonyms = Object.entries(TOPIC_SYNONYMS).find(([name]) => name === key)?.[1] ?? [];
-  return synonyms.length === 0 ? '-' : synonyms.map((synonym) => `\`${synonym.key}\``).join(', ');
+function synonymText(key: string) {
+  const inherited = Object.entries(TOPIC_SYNONYMS).find(([name]) => name === key)?.[1] ?? [];
+  return inherited.length === 0 ? '-' : inherited.map((synonym) => `\`${synonym.key}\``).join(', ');
 }

@@ -1,4 +1,13 @@
-// The content of the Grafana dashboards. A panel is [title, Grafana unit, { legend: PromQL }].
+// The content of the Grafana dashboards.
+
+export interface Dashboard {
+  title: string;
+  /** Each variable offers the values of a metric's label. */
+  variables: { name: string; metric: string; label: string }[];
+  /** The single numbers in the top row. */
+  stats: [title: string, query: string][];
+  graphs: [title: string, grafanaUnit: string, queryByLegend: Record<string, string>][];
+}
 
 const JOB = 'job=~"$job"';
 const TOPIC = 'topic=~"$topic"';
@@ -37,7 +46,7 @@ const lag = `clamp_min(${highWatermark} - on (job, topic, partition) group_right
 
 const topicVariable = { name: 'topic', metric: 'kafka_topic_partitions', label: 'topic' };
 
-const cluster = {
+const cluster: Dashboard = {
   title: 'Cluster',
   variables: [],
   stats: [
@@ -107,7 +116,7 @@ const cluster = {
   ],
 };
 
-const quorum = {
+const quorum: Dashboard = {
   title: 'Quorum',
   variables: [],
   stats: [
@@ -150,7 +159,7 @@ const quorum = {
   ],
 };
 
-const topics = {
+const topics: Dashboard = {
   title: 'Topics',
   variables: [topicVariable],
   stats: [
@@ -171,7 +180,7 @@ const topics = {
   ],
 };
 
-const consumerLag = {
+const consumerLag: Dashboard = {
   title: 'Consumer lag',
   variables: [{ name: 'group', metric: 'kafka_consumergroup_members', label: 'consumergroup' }, topicVariable],
   stats: [
@@ -206,7 +215,7 @@ const consumerLag = {
 const registry = (name: string) => `milena_schema_registry_${name}`;
 const operations = (part: string) => `sum by (operation) (${rate(registry(`operation_duration_seconds_${part}`))})`;
 
-const schemaRegistry = {
+const schemaRegistry: Dashboard = {
   title: 'Schema registry',
   variables: [],
   stats: [
@@ -229,7 +238,7 @@ const remoteByTopic = (name: string) => ({
 });
 const storeRequests = rate('milena_remote_store_requests_total');
 
-const tieredStorage = {
+const tieredStorage: Dashboard = {
   title: 'Tiered storage',
   variables: [{ name: 'topic', metric: 'milena_remote_upload_wait_seconds', label: 'topic' }],
   stats: [
@@ -271,7 +280,7 @@ const mirror = (name: string, ...matchers: string[]) => select(`milena_mirror_${
 const mirrorRate = (name: string) => `sum by (link) (${rate(`milena_mirror_${name}_total`, LINK)})`;
 const mirrorByTopic = (name: string, how: string) => ({ '{{topic}}': `topk(20, ${how} by (topic) (${mirror(name)}))` });
 
-const mirrorTopics = {
+const mirrorTopics: Dashboard = {
   title: 'Mirror topics',
   variables: [{ name: 'link', metric: 'milena_mirror_topics', label: 'link' }],
   stats: [
@@ -298,7 +307,7 @@ const mirrorTopics = {
   ],
 };
 
-/** The dashboards by file name. `stats` are the single numbers in the top row, as [title, PromQL]. */
+/** The dashboards by file name. */
 export const DASHBOARDS = {
   cluster,
   quorum,

@@ -1,6 +1,6 @@
 // Renders the Grafana dashboards in docker/monitoring from the tables in dashboard-panels.ts.
 import { join } from 'node:path';
-import { DASHBOARDS } from './dashboard-panels.ts';
+import { DASHBOARDS, type Dashboard } from './dashboard-panels.ts';
 
 const directory = join(import.meta.dirname, '..', '..', 'docker', 'monitoring', 'grafana', 'dashboards');
 const datasource = { type: 'prometheus', uid: '${datasource}' };
@@ -9,14 +9,14 @@ const GRAPHS_PER_ROW = 3;
 const STAT_HEIGHT = 4;
 const GRAPH_HEIGHT = 8;
 
-const targetsOf = (queries) =>
+const targetsOf = (queries: Record<string, string>) =>
   Object.entries(queries).map(([legendFormat, expr], at) => ({
     refId: String.fromCharCode(65 + at),
     expr,
     legendFormat,
   }));
 
-function panelsOf({ stats, graphs }) {
+function panelsOf({ stats, graphs }: Dashboard) {
   const statWidth = GRID_WIDTH / stats.length;
   const graphWidth = GRID_WIDTH / GRAPHS_PER_ROW;
   const panels = [
@@ -44,7 +44,7 @@ function panelsOf({ stats, graphs }) {
   return panels.map((panel, at) => ({ id: at + 1, ...panel, datasource }));
 }
 
-function variablesOf({ variables }) {
+function variablesOf({ variables }: Dashboard) {
   const query = (name: string, selector: string, label: string) => ({
     name,
     type: 'query',
@@ -67,7 +67,7 @@ function variablesOf({ variables }) {
 }
 
 /** One line per variable and per panel, so that a diff shows which one changed. */
-function render(name: string, dashboard) {
+function render(name: string, dashboard: Dashboard) {
   const settings = {
     uid: `milena-${name}`,
     title: `Milena / ${dashboard.title}`,
@@ -79,7 +79,7 @@ function render(name: string, dashboard) {
     graphTooltip: 1,
     links: [{ type: 'dashboards', tags: ['milena'], includeVars: true, keepTime: true }],
   };
-  const lines = (items) => `[\n${items.map((item) => JSON.stringify(item)).join(',\n')}\n]`;
+  const lines = (items: object[]) => `[\n${items.map((item) => JSON.stringify(item)).join(',\n')}\n]`;
   const templating = `"templating":{"list":${lines(variablesOf(dashboard))}}`;
   return `${JSON.stringify(settings).slice(0, -1)},\n${templating},\n"panels":${lines(panelsOf(dashboard))}}\n`;
 }

@@ -37,7 +37,7 @@ function contents(directory: string) {
   );
 }
 
-function staleFiles(fresh, checkedIn) {
+function staleFiles(fresh: Map<string, string>, checkedIn: Map<string, string>) {
   const paths = new Set([...fresh.keys(), ...checkedIn.keys()]);
   return [...paths].filter((path) => fresh.get(path) !== checkedIn.get(path)).sort();
 }

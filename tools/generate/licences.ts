@@ -5,6 +5,13 @@ import { root } from './load-source.ts';
 
 export const licencesPage = join(root, 'docs', 'reference', 'licences.md');
 
+interface LockedPackage {
+  license: string;
+  dev?: boolean;
+  link?: boolean;
+  hasInstallScript?: boolean;
+}
+
 const accepted = [
   'MIT',
   'ISC',
@@ -19,10 +26,12 @@ const accepted = [
 const withNeedlessScript = ['esbuild', 'protobufjs'];
 
 export function renderLicencesPage() {
-  const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'));
+  const { packages }: { packages: Record<string, LockedPackage> } = JSON.parse(
+    readFileSync(join(root, 'package-lock.json'), 'utf8'),
+  );
   const running = Object.entries(packages)
     .filter(([path, { dev, link }]) => path.includes('node_modules/') && !dev && !link)
-    .map(([path, locked]) => ({ ...locked, name: path.split('node_modules/').at(-1) }));
+    .map(([path, locked]) => ({ ...locked, name: path.split('node_modules/').at(-1) ?? path }));
   for (const { name, license, hasInstallScript } of running) {
     if (!accepted.includes(license)) throw new Error(`${name} has the licence ${license}`);
     if (hasInstallScript && !withNeedlessScript.includes(name)) throw new Error(`${name} has an install script`);

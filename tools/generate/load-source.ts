@@ -1,5 +1,5 @@
 // Modules of ours as they are now, without a build.
-import { build } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
 import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -9,8 +9,11 @@ import { externalPackages } from '../build/external-packages.ts';
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
-/** Returns the exports of a TypeScript module, given its path in the repository and optional esbuild plugins. */
-export async function loadSource(path: string, plugins = []) {
+/**
+ * Returns the exports of a TypeScript module, given its path in the repository and optional esbuild plugins. `Module` is
+ * the type of an `import type * as` of the same module.
+ */
+export async function loadSource<Module>(path: string, plugins: Plugin[] = []): Promise<Module> {
   // Several processes, or several modules of one, may load the same at once.
   const outfile = join(root, 'dist', 'generate', `${randomUUID()}-${path.replaceAll('/', '-')}.cjs`);
   await build({
@@ -26,7 +29,7 @@ export async function loadSource(path: string, plugins = []) {
     plugins,
     logLevel: 'warning',
   });
-  const exported = createRequire(import.meta.url)(outfile);
+  const exported: Module = createRequire(import.meta.url)(outfile);
   rmSync(outfile);
   return exported;
 }

@@ -4,7 +4,17 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import { parse } from 'yaml';
+import type { KAFKA_APIS } from '../../libs/format/kafka-protocol/src/kafka-apis.ts';
 import { loadSource, root } from './load-source.ts';
+
+type Api = (typeof KAFKA_APIS)[number];
+type Row = [key: string, name: string, inKafka: string, inMilena: string, status: string, notes: string];
+
+/** The content of api-notes.yaml. A key of `missing` lists the APIs that are missing for one reason. */
+interface ApiNotes {
+  served: Record<string, { partial?: boolean; notes?: string }>;
+  missing?: Record<string, string>;
+}
 
 const coveragePage = join(root, 'docs', 'reference', 'protocol-coverage.md');
 const packagePage = join(root, 'apps', 'milena-kafka', 'published', 'README.md');
@@ -16,8 +26,8 @@ const end = '<!-- end of APIs -->';
 
 /** Returns the path and the up-to-date text of both pages. */
 export async function renderCoveragePages(): Promise<[path: string, text: string][]> {
-  const { API_HANDLERS } = await loadSource(`${apis}/api-handlers.ts`);
-  const notes = parse(readFileSync(join(root, apis, 'api-notes.yaml'), 'utf8'));
+  const { API_HANDLERS } = await loadSource<{ API_HANDLERS: { api: Api }[] }>(`${apis}/api-handlers.ts`);
+  const notes: ApiNotes = parse(readFileSync(join(root, apis, 'api-notes.yaml'), 'utf8'));
   const rows = rowsOf(
     API_HANDLERS.map(({ api }) => api),
     notes,
@@ -41,8 +51,8 @@ async function withApis(path: string, table: string) {
   return format(text, { ...(await resolveConfig(path)), parser: 'markdown' });
 }
 
-function rowsOf(served, notes) {
-  const versions = new Map(served.map((api) => [api.name, versionsOf(api)]));
+function rowsOf(served: Api[], notes: ApiNotes): Row[] {
+  const versions = new Map<string, string>(served.map((api) => [api.name, versionsOf(api)]));
   const unserved = new Map(
     Object.entries(notes.missing ?? {}).flatMap(([names, why]) => names.split(', ').map((name) => [name, why])),
   );
@@ -55,12 +65,12 @@ function rowsOf(served, notes) {
     if (here === undefined && !unserved.has(name))
       throw new Error(`api-notes.yaml does not explain why ${name} is missing`);
     const state = here === undefined ? 'missing' : partial || !here.includes(range) ? 'partial' : 'supported';
-    return [key, name, range, here ?? '-', state, here === undefined ? unserved.get(name) : text];
+    return [key, name, range, here ?? '-', state, here === undefined ? (unserved.get(name) ?? '') : text];
   });
 }
 
-function versionsOf({ versions: { min, max }, servedSince }) {
-  const range = (from) => (from === max ? `${max}` : `${from}-${max}`);
+function versionsOf({ versions: { min, max }, servedSince }: Api) {
+  const range = (from: number) => (from === max ? `${max}` : `${from}-${max}`);
   return servedSince === min ? range(min) : `${range(servedSince)}, advertised ${range(min)}`;
 }
 
@@ -70,7 +80,7 @@ function referenceVersions() {
     lines
       .filter((line) => line !== '' && !line.startsWith('#'))
       .map((line) => {
-        const [key, name, min, max] = line.split(' ');
+        const [key = '', name = '', min = '', max = ''] = line.split(' ');
         return [name, { key, range: min === max ? max : `${min}-${max}` }];
       }),
   );

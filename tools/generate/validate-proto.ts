@@ -1,5 +1,6 @@
 // The admin API imports buf/validate/validate.proto, and buf compiles an import only from source. That file is in the
 // Buf registry, but the npm package of protovalidate has its descriptor, from which this module prints the declarations.
+import type { DescEnum, DescExtension, DescField, DescMessage } from '@bufbuild/protobuf';
 import { FieldDescriptorProto_Label as Label, FieldDescriptorProto_Type as Type } from '@bufbuild/protobuf/wkt';
 import { file_buf_validate_validate as file } from '@bufbuild/protovalidate/gen/buf/validate/validate_pb.js';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -21,12 +22,13 @@ export function writeValidateProto(directory: string) {
   writeFileSync(path, `${lines.join('\n')}\n`);
 }
 
-const block = (head: string, lines) => [`${head} {`, ...lines.map((line) => `  ${line}`), '}'];
-const declaration = ({ proto }) =>
+const block = (head: string, lines: string[]) => [`${head} {`, ...lines.map((line) => `  ${line}`), '}'];
+const declaration = ({ proto }: DescField | DescExtension) =>
   `${proto.typeName || Type[proto.type].toLowerCase()} ${proto.name} = ${proto.number};`;
-const labelled = (field) => `${Label[field.proto.label].toLowerCase()} ${declaration(field)}`;
+const labelled = (field: DescField | DescExtension) =>
+  `${Label[field.proto.label].toLowerCase()} ${declaration(field)}`;
 
-function messageLines({ name, members, nestedMessages, nestedEnums, proto }) {
+function messageLines({ name, members, nestedMessages, nestedEnums, proto }: DescMessage): string[] {
   return block(`message ${name}`, [
     ...members.flatMap((each) =>
       each.kind === 'oneof' ? block(`oneof ${each.name}`, each.fields.map(declaration)) : labelled(each),
@@ -37,7 +39,7 @@ function messageLines({ name, members, nestedMessages, nestedEnums, proto }) {
   ]);
 }
 
-function enumLines({ name, values }) {
+function enumLines({ name, values }: DescEnum) {
   return block(
     `enum ${name}`,
     values.map((value) => `${value.name} = ${value.number};`),

@@ -85,7 +85,7 @@ let missed = 0;
 const eslint = new ESLint({ cwd: root });
 for (const { rule, path, text } of planted) {
   const expected = text.split('\n').flatMap((line, index) => (line.endsWith('// rejected') ? [index + 1] : []));
-  const [{ messages }] = await eslint.lintText(text, { filePath: join(root, path) });
+  const messages = (await eslint.lintText(text, { filePath: join(root, path) })).flatMap((file) => file.messages);
   const found = messages.filter(({ ruleId }) => ruleId === rule).map(({ line }) => line);
   if (found.join() === expected.join()) continue;
   missed += 1;

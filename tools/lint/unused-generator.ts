@@ -1,12 +1,15 @@
 // ESLint rule: the generator that a call returns must be used. A generator does nothing until it is iterated, so a
 // caller that is not updated when a function becomes `Steps` still compiles, and skips the work.
-function create(context) {
-  const { program, esTreeNodeToTSNodeMap: nodes } = context.sourceCode.parserServices;
-  const types = program.getTypeChecker();
-  const isGenerator = (type) => /^(Async)?Generator$/.test(type.getSymbol()?.name ?? '');
+import type { TSESTree } from '@typescript-eslint/utils';
+import type { Type } from 'typescript';
+import { typeServices, type RuleContext } from './type-services.ts';
+
+function create(context: RuleContext) {
+  const { types, nodes } = typeServices(context);
+  const isGenerator = (type: Type) => /^(Async)?Generator$/.test(type.getSymbol()?.name ?? '');
   return {
     ':matches(ExpressionStatement, ExpressionStatement > ChainExpression, UnaryExpression[operator="void"]) > CallExpression'(
-      call,
+      call: TSESTree.CallExpression,
     ) {
       const type = types.getTypeAtLocation(nodes.get(call));
       if ((type.isUnion() ? type.types : [type]).some(isGenerator)) context.report({ node: call, messageId: 'unused' });

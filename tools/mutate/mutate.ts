@@ -7,12 +7,19 @@
 //   --sample N     N of the mutants, chosen by the hash of their names: the same ones in every run
 //   --seeds N      seeds to run against a mutant that survives the specs (3)
 //   --workers N    processes to use (2)
-import { fork } from 'node:child_process';
+import { fork, type ChildProcess } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { bundleTests } from './bundle-tests.ts';
+import type { Mutant } from './mutants.ts';
+import type { SurveyedTest, Task, TaskResult, TestKind } from './tasks.ts';
+
+interface TestedMutant extends Mutant {
+  fate: TestKind | 'hung' | 'survived';
+  isReached: boolean;
+}
 
 const SCORE_MIN = 0.9;
 /** A mutant counts as hung when its tests exceed `msMin` plus `factor` times their normal duration. */
@@ -32,13 +39,13 @@ const bundle = resolve('dist', 'mutate', `${process.pid}.cjs`);
 
 /** A worker process that runs tests. It is replaced when a mutant crashes or hangs it. */
 class Worker {
-  #child;
+  #child: ChildProcess | undefined;
 
   /** Runs a task and returns its result, or undefined on timeout. */
-  async run(task, withinMs) {
+  async run(task: Task, withinMs: number) {
     const child = (this.#child ??= fork(join(import.meta.dirname, 'worker.ts'), [bundle]));
     const timer = setTimeout(() => child.kill('SIGKILL'), withinMs);
-    const result = await new Promise((settle) =>
+    const result = await new Promise<TaskResult | undefined>((settle) =>
       child
         .once('message', settle)
         .once('exit', () => settle(undefined))
@@ -57,7 +64,7 @@ class Worker {
 }
 
 /** The tests that reach a mutant: specs, fastest first, then the seeds with the highest coverage. */
-function panelOf({ id }, tests) {
+function panelOf({ id }: Mutant, tests: SurveyedTest[]) {
   const { spec = [], simulation = [] } = Object.groupBy(
     tests.filter(({ reached }) => reached.includes(id)),
     ({ kind }) => kind,
@@ -68,11 +75,12 @@ function panelOf({ id }, tests) {
 }
 
 /** The mutants, each with its `fate`. */
-async function testAll(mutants, workers) {
-  const { tests } = await workers[0].run({}, 600_000);
+async function testAll(mutants: Mutant[], workers: Worker[]) {
+  const { tests } = (await workers[0]?.run({}, 600_000)) ?? {};
+  if (tests === undefined) throw new Error('the tests did not end without a mutant');
   const queue = mutants.values();
-  const tested = [];
-  const work = async (worker) => {
+  const tested: TestedMutant[] = [];
+  const work = async (worker: Worker) => {
     for (const mutant of queue) {
       const panel = panelOf(mutant, tests);
       const withinMs = TIMEOUT.msMin + TIMEOUT.factor * panel.reduce((sum, { ms }) => sum + ms, 0);
@@ -86,11 +94,11 @@ async function testAll(mutants, workers) {
 }
 
 /** Prints the outcome and returns whether the run passed. */
-function report(tested) {
+function report(tested: TestedMutant[]) {
   const { spec = [], simulation = [], hung = [], survived = [] } = Object.groupBy(tested, ({ fate }) => fate);
   const lines = readFileSync(join(import.meta.dirname, 'survivors.txt'), 'utf8').split('\n');
   const listed = lines.filter((line) => line !== '' && !line.startsWith('#'));
-  const isAmong = (mutants, name: string) => mutants.some((mutant) => mutant.name === name);
+  const isAmong = (mutants: Mutant[], name: string) => mutants.some((mutant) => mutant.name === name);
   const unexplained = survived.filter(({ name }) => !listed.includes(name));
   const stale = listed.filter((name) => !isAmong(survived, name) && (!isPartial || isAmong(tested, name)));
   for (const { path, line, name } of unexplained) console.log(`SURVIVED ${path}:${line}\n${name}`);
@@ -104,7 +112,7 @@ function report(tested) {
 }
 
 /** Prints the outcome of `--simulation`. Many survivors change only an error code or a limit, so no score is required. */
-function reportSimulation(tested) {
+function reportSimulation(tested: TestedMutant[]) {
   const survived = tested.filter(({ fate }) => fate === 'survived');
   for (const { path, line, name, isReached } of survived) {
     console.log(`${isReached ? 'SURVIVED' : 'NOT REACHED'} ${path}:${line}\n${name}`);
@@ -118,7 +126,7 @@ function reportSimulation(tested) {
 }
 
 /** The mutants that `--only` and `--sample` select. */
-function select(mutants) {
+function select(mutants: Mutant[]) {
   const { only = [''], sample } = flags;
   const matching = mutants.filter(({ path, name }) => only.some((text) => path.includes(text) || name.includes(text)));
   if (matching.length === 0) throw new Error(`no mutant has "${only.join('" or "')}" in its path or name`);

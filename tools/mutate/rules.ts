@@ -25,4 +25,7 @@ export const SIMULATED_RULES = [
 export const SPECS = ['libs/{core/replication,core/controller,engine/log-store}/src/**/*.spec.ts'];
 
 /** Seeds of the simulation, by profile. */
-export const SEEDS = { cluster: 12, controller: 6 };
+export const SEEDS = [
+  ['cluster', 12],
+  ['controller', 6],
+] as const;

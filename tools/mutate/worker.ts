@@ -3,7 +3,9 @@
 import { createRequire } from 'node:module';
 import { performance } from 'node:perf_hooks';
 import { expect } from 'expect';
+import type { Simulation } from '../sim/tasks.ts';
 import { SEEDS } from './rules.ts';
+import type { SurveyedTest, Task, TaskResult, TestKind } from './tasks.ts';
 
 /**
  * A test that passes this many times more mutant switches than it does normally is considered to be in an endless loop.
@@ -11,8 +13,8 @@ import { SEEDS } from './rules.ts';
 const STEPS_FACTOR = 100;
 const STEPS_MIN = 100_000;
 
-const tests = [];
-const trial: { mutant: number; steps: number; stepsMax: number; reached?: Set<number>; error?: unknown } = {
+const tests: { kind: TestKind; name: string; run(): unknown }[] = [];
+const trial: { mutant: number; steps: number; stepsMax: number; reached: Set<number> | undefined; error: unknown } = {
   mutant: -1,
   steps: 0,
   stepsMax: Infinity,
@@ -20,14 +22,14 @@ const trial: { mutant: number; steps: number; stepsMax: number; reached?: Set<nu
   error: undefined,
 };
 
-function withEach(declare) {
-  const each = (rows) => (name, body) => {
+function withEach(declare: (name: string, body: () => unknown) => unknown) {
+  const each = (rows: unknown[]) => (name: string, body: (...args: unknown[]) => unknown) => {
     for (const row of rows) declare(name, () => (Array.isArray(row) ? body(...row) : body(row)));
   };
   return Object.assign(declare, { each });
 }
 
-function isMutant(id) {
+function isMutant(id: number) {
   trial.reached?.add(id);
   if ((trial.steps += 1) > trial.stepsMax) throw (trial.error = new Error('it does not end'));
   return id === trial.mutant;
@@ -35,8 +37,8 @@ function isMutant(id) {
 
 const it = withEach((name, run) => tests.push({ kind: 'spec', name, run }));
 Object.assign(globalThis, { expect, it, test: it, describe: withEach((_, declare) => declare()), isMutant });
-const { runSeed } = createRequire(import.meta.url)(process.argv[2]);
-for (const [profile, count] of Object.entries(SEEDS)) {
+const { runSeed }: Simulation = createRequire(import.meta.url)(process.argv[2]!);
+for (const [profile, count] of SEEDS) {
   for (let seed = 1; seed <= count; seed += 1) {
     const run = async () => expect((await runSeed(profile, seed)).violation).toBeUndefined();
     tests.push({ kind: 'simulation', name: `${profile} seed ${seed}`, run });
@@ -49,7 +51,7 @@ async function passes(
 ) {
   Object.assign(trial, { mutant, steps: 0, stepsMax, reached, error: undefined });
   try {
-    await tests[index].run();
+    await tests[index]!.run();
   } catch (error) {
     trial.error = error;
   }
@@ -59,10 +61,10 @@ async function passes(
 }
 
 /** Runs every test without a mutant, to record its coverage and cost. */
-async function survey() {
-  const found = [];
+async function survey(): Promise<TaskResult> {
+  const found: SurveyedTest[] = [];
   for (const [index, { kind, name }] of tests.entries()) {
-    const reached = new Set();
+    const reached = new Set<number>();
     const began = performance.now();
     if (!(await passes(index, { reached }))) return { problem: `${name} fails without a mutant: ${trial.error}` };
     found.push({ index, kind, ms: performance.now() - began, steps: trial.steps, reached: [...reached] });
@@ -70,10 +72,10 @@ async function survey() {
   return { tests: found };
 }
 
-async function testMutant({ mutant, panel }) {
+async function testMutant({ mutant = -1, panel = [] }: Task): Promise<TaskResult> {
   for (const { index, steps } of panel) {
     if (await passes(index, { mutant, stepsMax: STEPS_MIN + STEPS_FACTOR * steps })) continue;
-    const { kind, name } = tests[index];
+    const { kind, name } = tests[index]!;
     if (kind === 'simulation') return { killedBy: kind };
     // A spec that fails because of state left by its earlier run has not killed the mutant.
     return (await passes(index)) ? { killedBy: kind } : { problem: `${name} cannot be repeated: ${trial.error}` };
@@ -81,9 +83,9 @@ async function testMutant({ mutant, panel }) {
   return {};
 }
 
-async function runTask(task) {
+async function runTask(task: Task) {
   process.send?.(await (task.panel === undefined ? survey() : testMutant(task)));
 }
 
 process.on('unhandledRejection', (error) => (trial.error = error));
-process.on('message', (task) => void runTask(task));
+process.on('message', (task: Task) => void runTask(task));

@@ -1,9 +1,9 @@
 // `npm run package`: makes the npm package milena-kafka in dist/milena-kafka, or in the directory that is named. It publishes nothing.
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { build, transform } from 'esbuild';
+import { build, transform, type Plugin } from 'esbuild';
 import typescript from 'typescript';
-import { root } from '../build/input-hash.ts';
+import { root } from '../runtime/bootstrap.mjs';
 import { writeLicenseFiles } from '../build/license-files.ts';
 import { buildSchemaWorker, needsSchemaWorker, SCHEMA_WORKER_FILE } from '../build/schema-worker.ts';
 
@@ -20,7 +20,7 @@ function write(name: string, text: string) {
 }
 
 /** Marks Milena's modules as free of side effects, so that unused ones and their imports are left out. */
-const withoutSideEffects = {
+const withoutSideEffects: Plugin = {
   name: 'without-side-effects',
   setup({ onResolve, resolve }) {
     onResolve({ filter: /./ }, async ({ path, importer, pluginData, kind, resolveDir }) => {
@@ -31,7 +31,7 @@ const withoutSideEffects = {
 };
 
 /** The services load node-forge from node_modules. The package bundles the part of it that writes certificates. */
-const withBundledForge = {
+const withBundledForge: Plugin = {
   name: 'with-bundled-forge',
   setup({ onLoad }) {
     const parts = ['x509', 'sha1', 'sha256', 'forge'].map((name) => `require('node-forge/lib/${name}')`);

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { root } from '../build/input-hash.ts';
+import { root } from '../runtime/bootstrap.mjs';
 
 const app = join(root, 'apps', 'milena-kafka-python');
 const [, , elsewhere] = process.argv;

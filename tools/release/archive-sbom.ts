@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../build/input-hash.ts';
+import { root } from '../runtime/bootstrap.mjs';
 import { version } from './archives.ts';
 
 function component(directory: string) {

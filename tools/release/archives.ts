@@ -1,11 +1,11 @@
 // The release archives: their names, and what each contains.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../build/input-hash.ts';
+import { root } from '../runtime/bootstrap.mjs';
 import { SERVICES } from '../build/services.ts';
 
 /** The version of this checkout. */
-export const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+export const { version }: { version: string } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
 /** Every bundle refers to these packages, because all services share one platform adapter. Only a broker loads them. */
 const BROKER_PACKAGES = ['rocksdb-native', 'snappy', 'lz4-napi'];
@@ -16,13 +16,13 @@ export interface Archive {
   /** The name of the launcher in bin/. */
   command: string;
   /** The bundled directories of apps/. The launcher runs the first. */
-  apps: string[];
+  apps: [string, ...string[]];
   /** Packages that the bundles refer to, but that this service never loads. */
   unused: string[];
 }
 
 export const ARCHIVES: Archive[] = [
-  ...SERVICES.map((service) => ({
+  ...SERVICES.map((service): Archive => ({
     service,
     command: `milena-${service}`,
     apps: [service],

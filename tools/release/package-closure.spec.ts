@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { packageClosure } from './package-closure.ts';
 
 /** The closure of package `a` in a tree with these manifests, keyed by their directory below node_modules. */
-function closureOfA(manifests) {
+function closureOfA(manifests: Record<string, object>) {
   const root = mkdtempSync(join(tmpdir(), 'milena-closure-'));
   try {
     for (const [directory, manifest] of Object.entries(manifests)) {

@@ -8,8 +8,8 @@ import { pipeline } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
 import { createGzip } from 'node:zlib';
 import { buildIfChanged } from '../build/if-changed.ts';
-import { root } from '../build/input-hash.ts';
-import { archiveName, ARCHIVES } from './archives.ts';
+import { root } from '../runtime/bootstrap.mjs';
+import { archiveName, ARCHIVES, type Archive } from './archives.ts';
 import { stageArchive } from './stage-archive.ts';
 import { writeChecksums } from './write-checksums.ts';
 
@@ -39,7 +39,7 @@ function parseOptions() {
 }
 
 /** Stages and packs one archive in `work`, then moves it to `out`, so that an interrupted build leaves no partial archive. */
-async function writeArchive(archive, { work, out, level }) {
+async function writeArchive(archive: Archive, { work, out, level }: { work: string; out: string; level: number }) {
   const name = archiveName(archive.service);
   const file = `${name}.tar.gz`;
   stageArchive(archive, join(work, name));
@@ -57,7 +57,7 @@ async function writeArchive(archive, { work, out, level }) {
   console.log(`${join(out, file)} (${(statSync(join(out, file)).size / 2 ** 20).toFixed(1)} MiB)`);
 }
 
-async function release({ archives, out, level }) {
+async function release({ archives, out, level }: ReturnType<typeof parseOptions>) {
   if (process.platform !== 'linux')
     throw new Error('archives can be built on Linux only; docker/Dockerfile works anywhere');
   buildIfChanged([...new Set(archives.flatMap(({ apps }) => apps))]);
@@ -76,6 +76,8 @@ try {
   options = parseOptions();
   await release(options);
 } catch (error) {
-  console.error(`release: ${error.message}${options === undefined ? `\n${USAGE}` : ''}`);
+  console.error(
+    `release: ${error instanceof Error ? error.message : error}${options === undefined ? `\n${USAGE}` : ''}`,
+  );
   process.exit(options === undefined ? 2 : 1);
 }

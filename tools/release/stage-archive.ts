@@ -9,7 +9,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { externalPackages } from '../build/external-packages.ts';
-import { root } from '../build/input-hash.ts';
+import { root } from '../runtime/bootstrap.mjs';
 import { archiveSbom } from './archive-sbom.ts';
 import type { Archive } from './archives.ts';
 import { launcher } from './launcher.ts';
@@ -65,6 +65,6 @@ export function stageArchive({ service, command, apps, unused }: Archive, direct
     const filter = (path: string) => LICENCE_FILE.test(basename(path)) || !NOT_LOADED.test(relative(source, path));
     cpSync(source, join(directory, 'lib', each), { recursive: true, filter });
   }
-  const bundled = apps.flatMap((app) => JSON.parse(readFileSync(join(bundleOf(app), '.packages'), 'utf8')));
+  const bundled = apps.flatMap((app): string[] => JSON.parse(readFileSync(join(bundleOf(app), '.packages'), 'utf8')));
   writeFileSync(join(directory, 'sbom.cdx.json'), archiveSbom(service, [...bundled, ...copied]));
 }

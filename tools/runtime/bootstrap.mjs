@@ -9,7 +9,8 @@ import { fileURLToPath } from 'node:url';
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const manifest = join(root, 'tools', 'runtime');
 const runtimeDirectory = join(root, '.runtime');
-const pinned = JSON.parse(readFileSync(join(manifest, 'package.json'), 'utf8')).optionalDependencies;
+/** @type {{ optionalDependencies: Record<string, string> }} */
+const { optionalDependencies: pinned } = JSON.parse(readFileSync(join(manifest, 'package.json'), 'utf8'));
 const packageName = `node-${process.platform}-${process.arch}`;
 const pinnedVersion = pinned[packageName];
 
@@ -33,15 +34,18 @@ export function runtimeEnvironment() {
 }
 
 class InstallFailed extends Error {
+  /** @param {number} exitCode */
   constructor(exitCode) {
     super('npm ci failed');
     this.exitCode = exitCode;
   }
 }
 
+/** @type {(node: string, directory: string, omitsDev: boolean) => void} */
 function npmCi(node, directory, omitsDev) {
   const flags = ['ci', '--ignore-scripts', '--no-audit', '--no-fund', omitsDev ? '--omit=dev' : '--include=dev'];
   const npm = process.env.npm_execpath;
+  /** @type {NodeJS.ProcessEnv} */
   const env = { ...process.env, PATH: `${dirname(node)}${delimiter}${process.env.PATH ?? ''}` };
   // npm hands its own settings to the scripts it runs; a nested npm must not take the outer one's prefix for its own.
   for (const key of Object.keys(env)) if (/^npm_config_(local_)?prefix$/i.test(key)) delete env[key];
@@ -51,7 +55,10 @@ function npmCi(node, directory, omitsDev) {
   if (outcome.status !== 0) throw new InstallFailed(outcome.status ?? 1);
 }
 
-/** Runs `install` while no other process of this clone installs: two at once would empty each other's node_modules. */
+/**
+ * Runs `install` while no other process of this clone installs: two at once would empty each other's node_modules.
+ * @param {() => void} install
+ */
 function alone(install) {
   mkdirSync(runtimeDirectory, { recursive: true });
   const mine = join(runtimeDirectory, `.installing-${process.pid}`);
@@ -69,22 +76,35 @@ function alone(install) {
   }
 }
 
-/** Tries to take the lock by hard-linking a file to it. Removes a lock whose process has exited. */
+/** @param {unknown} error */
+const codeOf = (error) => (error instanceof Error && 'code' in error ? error.code : undefined);
+
+/**
+ * Tries to take the lock by hard-linking a file to it. Removes a lock whose process has exited.
+ * @param {string} lock
+ * @param {string} mine
+ */
 function takes(lock, mine) {
   try {
     linkSync(mine, lock);
     return true;
   } catch (error) {
-    if (error.code !== 'EEXIST') throw error;
+    if (codeOf(error) !== 'EEXIST') throw error;
   }
   try {
     process.kill(Number(readFileSync(lock, 'utf8')), 0);
   } catch (error) {
-    if (error.code === 'ESRCH') rmSync(lock, { force: true });
+    if (codeOf(error) === 'ESRCH') rmSync(lock, { force: true });
   }
   return false;
 }
 
+/**
+ * @param {string} directory
+ * @param {string} node
+ * @param {string} fingerprint
+ * @param {{ what: string, prepare?: () => void, omitsDev?: boolean }} options
+ */
 function installOnce(directory, node, fingerprint, { what, prepare = () => {}, omitsDev = false }) {
   const stamp = join(directory, 'node_modules', '.install-stamp');
   const wanted = omitsDev ? `${fingerprint} without dev` : fingerprint;
@@ -101,17 +121,22 @@ function installOnce(directory, node, fingerprint, { what, prepare = () => {}, o
   });
 }
 
+/** @param {string} file */
 const hashOf = (file) => createHash('sha256').update(readFileSync(file)).digest('hex');
 
 /**
  * Installs what is missing or stale; returns at once when nothing changed. Ends the process when npm fails. With
  * `omitsDev` it leaves out the development tools, which are more than half of the files.
+ * @param {{ omitsDev: boolean }} options
  */
 export function bootstrap({ omitsDev }) {
   exitIfNpmFails(() => installAll(omitsDev));
 }
 
-/** Installs the locked dependencies of a tool outside the npm workspaces, if they are missing or stale. */
+/**
+ * Installs the locked dependencies of a tool outside the npm workspaces, if they are missing or stale.
+ * @param {string} directory
+ */
 export function installTool(directory) {
   const lock = hashOf(join(root, directory, 'package-lock.json'));
   exitIfNpmFails(() =>
@@ -119,6 +144,7 @@ export function installTool(directory) {
   );
 }
 
+/** @param {() => void} install */
 function exitIfNpmFails(install) {
   try {
     install();
@@ -128,6 +154,7 @@ function exitIfNpmFails(install) {
   }
 }
 
+/** @param {boolean} omitsDev */
 function installAll(omitsDev) {
   if (pinnedVersion !== undefined) {
     const prepare = () => {

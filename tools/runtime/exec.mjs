@@ -12,12 +12,12 @@ import { bootstrap, root, runtimeEnvironment, runtimeNode } from './bootstrap.mj
 const omitsDev = process.argv[2] === '--omit-dev';
 bootstrap({ omitsDev });
 // The command still runs: it may be `npm run generate`, which repairs the generated code after a merge conflict.
-await updateDescriptorSet().catch((error) =>
+await updateDescriptorSet().catch((/** @type {Error} */ error) =>
   console.error(`milena: failed to build the descriptor set: ${error.message}`),
 );
-const [command, ...args] = process.argv.slice(omitsDev ? 3 : 2);
+const [command = '', ...args] = process.argv.slice(omitsDev ? 3 : 2);
 const script = /\.[cm]?[jt]s$/.test(command) ? command : join('node_modules', '.bin', command);
-if (!existsSync(join(root, script))) {
+if (command === '' || !existsSync(join(root, script))) {
   console.error(`milena: no such command: ${command}`);
   process.exit(2);
 }

@@ -1,4 +1,5 @@
 // Applies the patches of planted bugs to the text of a source file. patches/README.md describes the format.
+import type { ProfileName } from './tasks.ts';
 
 export interface Patch {
   file: string;
@@ -10,7 +11,7 @@ export interface Patch {
 }
 export interface PatchedBug {
   bug: string;
-  profile?: string;
+  profile?: ProfileName;
   randomRunsFrom?: number;
   spec?: string;
   patches: Patch[];
@@ -38,11 +39,11 @@ export function locate(source: string, { find, after = '' }: Pick<Patch, 'find' 
   );
   if (matches.length !== 1)
     throw new Error(`${matches.length} matches of \`${`${after} ${find}`.trim()}\`, expected 1`);
-  return { start: tokens[matches[0] + context.length].start, end: tokens[matches[0] + wanted.length - 1].end };
+  return { start: tokens[matches[0]! + context.length]!.start, end: tokens[matches[0]! + wanted.length - 1]!.end };
 }
 
 /** The text to add before and after the match. The original code stays, so patches may overlap. */
-function guardOf({ bug, replace = '', insert }: LocatedPatch) {
+function guardOf({ bug, replace = '', insert }: LocatedPatch): [before: string, after: string] {
   const isPlanted = `isPlanted(${JSON.stringify(bug)})`;
   // New code takes no lines of its own, so stack traces show the line numbers of the real file.
   const code = (insert ?? replace).replaceAll(/\s+/g, ' ');

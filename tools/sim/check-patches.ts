@@ -7,7 +7,7 @@ import { createFileFinder, locatePatches, PATCHED_BUGS, root } from './patched-s
 const { files, errors } = locatePatches();
 
 /** Whether a patch matches a complete expression or the start of a statement. Otherwise its guard would change the code. */
-function fitsSyntax(node, patch: LocatedPatch) {
+function fitsSyntax(node: ts.Node, patch: LocatedPatch): boolean | undefined {
   if (node.end < patch.end || node.pos > patch.start) return false;
   const fits =
     patch.insert === undefined
@@ -30,18 +30,21 @@ function checkSpecsExist() {
   const findFile = createFileFinder();
   for (const { bug, spec } of PATCHED_BUGS.filter((each) => each.spec !== undefined)) {
     try {
-      findFile(spec);
+      findFile(spec!);
     } catch (error) {
-      errors.push(`planted bug "${bug}", ${spec}: ${error.message}`);
+      errors.push(`planted bug "${bug}", ${spec}: ${error instanceof Error ? error.message : error}`);
     }
   }
 }
 
 /** Checks only the patched files, which takes seconds and needs no output of `tsc -b`. */
 function checkTypes() {
-  const { config } = ts.readConfigFile(join(root, 'tsconfig.base.json'), ts.sys.readFile);
+  const { config }: { config?: { compilerOptions: object } } = ts.readConfigFile(
+    join(root, 'tsconfig.base.json'),
+    ts.sys.readFile,
+  );
   const overrides = { composite: false, declarationMap: false, emitDeclarationOnly: false, types: ['node'] };
-  const { options } = ts.convertCompilerOptionsFromJson({ ...config.compilerOptions, ...overrides }, root);
+  const { options } = ts.convertCompilerOptionsFromJson({ ...config?.compilerOptions, ...overrides }, root);
   const host = ts.createCompilerHost(options);
   host.getCurrentDirectory = () => root;
   host.jsDocParsingMode = ts.JSDocParsingMode.ParseNone;
@@ -57,7 +60,7 @@ function checkTypes() {
       const { line } = file.getLineAndCharacterOfPosition(diagnostic.start ?? 0);
       const message = ts.flattenDiagnosticMessageText(diagnostic.messageText, '\n');
       errors.push(
-        `${relative(root, path)}:${line + 1} with patches: ${message}\n  ${file.text.split('\n')[line].trim()}`,
+        `${relative(root, path)}:${line + 1} with patches: ${message}\n  ${file.text.split('\n')[line]!.trim()}`,
       );
     }
   }

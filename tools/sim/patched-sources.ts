@@ -31,18 +31,18 @@ export const PATCHED_BUGS = [
 /** Returns a function that gives the absolute path of the one source file in libs whose path ends with `name`. */
 export function createFileFinder() {
   const paths = globSync('libs/*/*/src/**/*.ts', { cwd: root });
-  return (name) => {
+  return (name: string) => {
     const found = paths.filter((path) => path.endsWith(`/${name}`));
     if (found.length !== 1) throw new Error(`${found.length} files have this name, expected 1 [${found.join(', ')}]`);
-    return join(root, found[0]);
+    return join(root, found[0]!);
   };
 }
 
 /** The files that have patches, by absolute path, and one message for each patch that does not apply. */
-export function locatePatches(): { files: Map<string, { source: string; patches: LocatedPatch[] }>; errors: string[] } {
+export function locatePatches() {
   const findFile = createFileFinder();
-  const files = new Map();
-  const errors = [];
+  const files = new Map<string, { source: string; patches: LocatedPatch[] }>();
+  const errors: string[] = [];
   for (const { bug, patches } of PATCHED_BUGS) {
     for (const patch of patches) {
       try {
@@ -51,7 +51,7 @@ export function locatePatches(): { files: Map<string, { source: string; patches:
         file.patches.push({ ...patch, bug, ...locate(file.source, patch) });
         files.set(path, file);
       } catch (error) {
-        errors.push(`planted bug "${bug}", ${patch.file}: ${error.message}`);
+        errors.push(`planted bug "${bug}", ${patch.file}: ${error instanceof Error ? error.message : error}`);
       }
     }
   }

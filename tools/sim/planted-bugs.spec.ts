@@ -26,8 +26,8 @@ describe('a patch', () => {
       { bug: 'outer', find: '1 + 2', replace: '20' },
       { bug: 'statement', find: 'return', insert: 'return 30;' },
     ].map((patch) => ({ ...patch, file: '', ...locate(source, patch) }));
-    const run = new Function('isPlanted', applyPatches(source, patches).split('\n')[0]);
-    const results = ['none', 'inner', 'outer', 'statement'].map((planted) => run((bug) => bug === planted));
+    const run = new Function('isPlanted', applyPatches(source, patches).split('\n')[0]!);
+    const results = ['none', 'inner', 'outer', 'statement'].map((planted) => run((bug: string) => bug === planted));
     expect(results).toEqual([3, 12, 20, 30]);
   });
 });

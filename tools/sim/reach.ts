@@ -1,4 +1,6 @@
 // Counts how many seeds reach each storm and rare state of their profile. A state that is never reached is untested.
+import type { SeedReport } from '@milena/simulation';
+import type { Simulation } from './tasks.ts';
 
 /** One seed in a hundred. */
 const SHARE_MIN = 0.01;
@@ -9,19 +11,19 @@ const SEEDS_CERTAIN = 500;
 
 export class Reach {
   /** By profile: its seeds, and how many of them reached each state. */
-  #profiles = new Map();
+  readonly #profiles = new Map<string, { seeds: number; counts: Map<string, number> }>();
 
   /** `rareStates` lists the states that each profile must reach. */
-  constructor(rareStates) {
-    for (const [profile, states] of Object.entries(rareStates)) {
+  constructor(rareStates: Simulation['RARE_STATES']) {
+    for (const [profile, states] of Object.entries<readonly string[]>(rareStates)) {
       this.#profiles.set(profile, { seeds: 0, counts: new Map(states.map((state) => [state, 0])) });
     }
   }
 
-  add({ profile, marks }) {
-    const played = this.#profiles.get(profile);
+  add({ profile, marks }: SeedReport) {
+    const played = this.#profiles.get(profile)!;
     played.seeds += 1;
-    for (const mark of marks) if (played.counts.has(mark)) played.counts.set(mark, played.counts.get(mark) + 1);
+    for (const mark of marks) if (played.counts.has(mark)) played.counts.set(mark, played.counts.get(mark)! + 1);
   }
 
   /** Prints the states that are reached too rarely, or else the rarest. Returns false if a state is unreachable. */

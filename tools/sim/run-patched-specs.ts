@@ -9,12 +9,23 @@ import { createFileFinder, PATCHED_BUGS, patchPlugin, root } from './patched-sou
 
 const RANDOM_RUN_SEEDS = 60;
 
+interface Test {
+  name: string;
+  run(): unknown;
+}
+
+interface Bundle {
+  randomRun(seed: number): unknown;
+  SafetyViolation: ErrorConstructor;
+  specs: Record<string, () => void>;
+}
+
 let plantedBug: string | undefined;
 /** The tests of the spec files that were loaded. */
-const tests = [];
+const tests: Test[] = [];
 
 /** Bundles the random runs and the specs with all patches. A spec declares its tests when `specs[name]()` is called. */
-async function loadBundle() {
+async function loadBundle(): Promise<Bundle> {
   const findFile = createFileFinder();
   const pathOf = (name: string) => JSON.stringify(findFile(name));
   const specs = new Set(PATCHED_BUGS.flatMap(({ spec }) => spec ?? []));
@@ -33,7 +44,7 @@ async function loadBundle() {
 }
 
 /** Returns what `run` throws while `bug` is planted; undefined if it passes. */
-async function errorOf(run, bug) {
+async function errorOf(run: Test['run'], bug: string | undefined) {
   plantedBug = bug;
   try {
     await run();
@@ -44,32 +55,32 @@ async function errorOf(run, bug) {
 }
 
 /** The name of the first candidate that fails with the bug and passes without it. */
-async function firstToCatch(bug: string, candidates, errorClass = Error) {
+async function firstToCatch(bug: string, candidates: Test[], errorClass = Error) {
   for (const { name, run } of candidates) {
     if ((await errorOf(run, bug)) instanceof errorClass && (await errorOf(run, undefined)) === undefined) return name;
   }
   return undefined;
 }
 
-function report(bug: string, oracle: string, caughtBy) {
+function report(bug: string, oracle: string, caughtBy: string | undefined) {
   console.log(`planted bug ${bug} (${oracle}): ${caughtBy ?? 'ESCAPED'}`);
   if (caughtBy === undefined) process.exitCode = 1;
 }
 
 // Tests with `.each` are skipped: no planted bug needs them.
-const withoutEach = (declare) => Object.assign(declare, { each: () => () => {} });
-const it = withoutEach((name, run) => tests.push({ name, run }));
-const describe = withoutEach((_name, declare) => declare());
-Object.assign(globalThis, { expect, it, test: it, describe, isPlanted: (bug) => bug === plantedBug });
+const withoutEach = <Declare extends object>(declare: Declare) => Object.assign(declare, { each: () => () => {} });
+const it = withoutEach((name: string, run: Test['run']) => tests.push({ name, run }));
+const describe = withoutEach((_name: string, declare: () => void) => declare());
+Object.assign(globalThis, { expect, it, test: it, describe, isPlanted: (bug: string) => bug === plantedBug });
 
 const { randomRun, SafetyViolation, specs } = await loadBundle();
-const testsBySpec = new Map();
+const testsBySpec = new Map<string, Test[]>();
 for (const [spec, load] of Object.entries(specs)) {
   load();
   testsBySpec.set(spec, tests.splice(0));
 }
 for (const { bug, randomRunsFrom, spec } of PATCHED_BUGS) {
-  if (spec !== undefined) report(bug, spec, await firstToCatch(bug, testsBySpec.get(spec)));
+  if (spec !== undefined) report(bug, spec, await firstToCatch(bug, testsBySpec.get(spec)!));
   if (randomRunsFrom === undefined) continue;
   const seeds = Array.from({ length: RANDOM_RUN_SEEDS }, (_, index) => randomRunsFrom + index);
   const runs = seeds.map((seed) => ({ name: `seed ${seed}`, run: () => randomRun(seed) }));

@@ -2,16 +2,29 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { performance } from 'node:perf_hooks';
+import type { FailedRun, Scenario, ScenarioRun } from '@milena/simulation';
+import type { SeedTask, Simulation } from './tasks.ts';
+import type { Worker } from './workers.ts';
 
 const LOG_LINES = 30;
 /** Stacks of errors are longer; `--replay` shows them. */
 const LINE_LENGTH = 240;
 
+interface Options {
+  simulation: Simulation;
+  startWorker(): Worker;
+  task: Omit<SeedTask, 'seed'>;
+  seeds: number[];
+  seconds: number;
+  commit: string;
+  root: string;
+}
+
 /** Runs scenarios and replaces a worker that crashes. A run that crashes the worker does not count as a violation. */
-function createPlayer(startWorker) {
+function createPlayer(startWorker: Options['startWorker']) {
   let worker = startWorker();
   return {
-    async play(task) {
+    async play(task: SeedTask): Promise<ScenarioRun & { log?: string[] }> {
       try {
         return await worker.run({ ...task, withChoices: true });
       } catch {
@@ -24,15 +37,28 @@ function createPlayer(startWorker) {
 }
 
 /** The first of these seeds that fails; undefined when none does. */
-async function firstFailure(player, task, seeds) {
+async function firstFailure(
+  player: ReturnType<typeof createPlayer>,
+  task: Options['task'],
+  seeds: number[],
+): Promise<FailedRun | undefined> {
   for (const seed of seeds) {
     const run = await player.play({ ...task, seed });
-    if (run.violation !== undefined) return run;
+    if (run.violation !== undefined) return { ...run, violation: run.violation };
   }
   return undefined;
 }
 
-function printShrunk({ scenario, run, actions, log, file, commit }) {
+interface ShrunkReport {
+  scenario: Scenario;
+  run: FailedRun;
+  actions: readonly string[];
+  log: string[];
+  file: string;
+  commit: string;
+}
+
+function printShrunk({ scenario, run, actions, log, file, commit }: ShrunkReport) {
   const { profile, seed, plantedBug, script } = scenario;
   const { invariant, message, atMs } = run.violation;
   const bug = plantedBug === undefined ? '' : `, planted bug "${plantedBug}"`;
@@ -51,7 +77,7 @@ function printShrunk({ scenario, run, actions, log, file, commit }) {
  * Shrinks the first of `seeds` that fails and prints its scenario. Returns false if none fails. `simulation` is the
  * bundle. Writes the scenario to dist/sim-shrunk under `root`, for `--replay`.
  */
-export async function shrinkSeed({ simulation, startWorker, task, seeds, seconds, commit, root }) {
+export async function shrinkSeed({ simulation, startWorker, task, seeds, seconds, commit, root }: Options) {
   const { shrinkScenario, countChoices, formatActions, formatScenario } = simulation;
   const player = createPlayer(startWorker);
   try {

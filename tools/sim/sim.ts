@@ -27,11 +27,13 @@ import { dirname, join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import type { Scenario, SeedReport, Violation } from '@milena/simulation';
 import { bundleSimulation } from './bundle-simulation.ts';
 import { checkDeterminism } from './determinism.ts';
 import { PATCHED_BUGS, patchPlugin } from './patched-sources.ts';
 import { Reach } from './reach.ts';
 import { shrinkSeed } from './shrink.ts';
+import type { CrashTask, Logging, ProfileName, ReportOf, SeedTask, Simulation, Task } from './tasks.ts';
 import { createWorkers } from './workers.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
@@ -43,7 +45,15 @@ const library = join(root, 'libs', 'harness', 'simulation');
 const LUCKS = 10;
 /** The minimum share of its seeds that a run executes, even after the time limit. */
 const SHARE_PLAYED_MIN = 0.2;
-const CRASH_MODES = ['keep', 'lose-unsynced', 'tear'];
+const CRASH_MODES = ['keep', 'lose-unsynced', 'tear'] as const;
+
+interface Bug {
+  bug: string;
+  profile: ProfileName;
+}
+
+/** An entry of regressions.json. */
+type Regression = SeedTask & Partial<Pick<Scenario, 'invariant'>>;
 
 function readFlags() {
   try {
@@ -78,7 +88,7 @@ function readFlags() {
 
 const flags = readFlags();
 
-function whole(name: string, fallback?: number) {
+function whole(name: keyof typeof flags, fallback?: number) {
   const value = Number(flags[name] ?? fallback);
   if (Number.isSafeInteger(value) && value >= 0) return value;
   console.error(`sim: --${name} must be a whole number, is ${flags[name]}`);
@@ -92,8 +102,7 @@ const commit = execFileSync('git', ['describe', '--always', '--dirty', '--abbrev
 
 const { startWorker, runAll, endAll } = createWorkers(bundle, whole('workers'));
 
-function printFailure({ profile, seed, plantedBug, script }, { violation }) {
-  const { invariant, message, atMs } = violation;
+function printFailure({ profile, seed, plantedBug, script }: SeedTask, { invariant, message, atMs }: Violation) {
   const what = `${profile} ${script === undefined ? 'seed' : 'script, seed'} ${seed}`;
   console.log(`FAILED ${what}, commit ${commit}, at ${atMs.toFixed(1)} ms of virtual time`);
   console.log(`  ${invariant}: ${message}`);
@@ -104,19 +113,19 @@ function printFailure({ profile, seed, plantedBug, script }, { violation }) {
 }
 
 /** Reads the seeds and shrunk scenarios that once found a bug. Some name the planted bug that they catch. */
-function readRegressions(profiles) {
-  const known = JSON.parse(readFileSync(join(library, 'regressions.json'), 'utf8'));
+function readRegressions(profiles: ProfileName[]) {
+  const known: (Regression & { found: string })[] = JSON.parse(readFileSync(join(library, 'regressions.json'), 'utf8'));
   return known.filter(({ profile }) => profiles.includes(profile)).map(({ found: _found, ...task }) => task);
 }
 
-function seedsToRun(profiles) {
+function seedsToRun(profiles: ProfileName[]) {
   const from = whole('from');
   const count = whole('seeds', 100);
   return profiles.flatMap((profile) => Array.from({ length: count }, (_, index) => ({ profile, seed: from + index })));
 }
 
 /** A scenario with a planted bug must still catch that bug, and must pass without it. */
-async function runRegressions(profiles, rareStates) {
+async function runRegressions(profiles: ProfileName[], rareStates: Simulation['RARE_STATES']) {
   const regressions = readRegressions(profiles);
   const areCaught = await runScripted(regressions.filter(({ plantedBug }) => plantedBug !== undefined));
   const withoutBugs = regressions.map(({ plantedBug: _plantedBug, ...task }) => task);
@@ -124,8 +133,8 @@ async function runRegressions(profiles, rareStates) {
 }
 
 /** Runs the scenarios that catch a planted bug. Each must still catch it with one of a few seeds. */
-async function runScripted(scripted) {
-  const caught = new Set();
+async function runScripted(scripted: Regression[]) {
+  const caught = new Set<Regression>();
   const tasks = scripted.flatMap((regression) =>
     Array.from({ length: LUCKS }, (_, luck) => ({ ...regression, regression, seed: regression.seed + luck })),
   );
@@ -145,12 +154,12 @@ async function runScripted(scripted) {
   return caught.size === scripted.length;
 }
 
-async function runSeeds(tasks, rareStates) {
+async function runSeeds(tasks: SeedTask[], rareStates: Simulation['RARE_STATES']) {
   const started = performance.now();
   const endsAt = flags.minutes === undefined ? Infinity : started + whole('minutes') * 60_000;
   const reach = new Reach(rareStates);
   const totals = { seeds: 0, simulatedMs: 0, acknowledged: 0, bitFlips: 0, violations: 0 };
-  const take = (task, report) => {
+  const take = (task: SeedTask, report: ReportOf<SeedTask>) => {
     totals.seeds += 1;
     totals.simulatedMs += report.simulatedMs;
     totals.acknowledged += report.acknowledged;
@@ -158,7 +167,7 @@ async function runSeeds(tasks, rareStates) {
     reach.add(report);
     if (report.violation === undefined) return;
     totals.violations += 1;
-    printFailure(task, report);
+    printFailure(task, report.violation);
     for (const line of report.log ?? []) console.log(`    ${line}`);
   };
   await runAll(tasks, take, () => performance.now() < endsAt || totals.seeds < tasks.length * SHARE_PLAYED_MIN);
@@ -178,14 +187,15 @@ async function runSeeds(tasks, rareStates) {
  * Tries the known seed of each bug first. A change to the code changes what a seed does, so the bugs that their seeds
  * no longer catch get further seeds, in turns, which keeps every worker busy.
  */
-async function runPlanted(bugs, allBugs) {
+async function runPlanted(bugs: Bug[], allBugs: Bug[]) {
   const cap = whole('seeds', 1000);
   const file = join(library, 'planted-seeds.json');
-  const known = JSON.parse(readFileSync(file, 'utf8'));
-  const tasksWith = (seedOf) => bugs.map(({ bug, profile }) => ({ profile, seed: seedOf(bug), plantedBug: bug }));
+  const known: Record<string, number> = JSON.parse(readFileSync(file, 'utf8'));
+  const tasksWith = (seedOf: (bug: string) => number) =>
+    bugs.map(({ bug, profile }) => ({ profile, seed: seedOf(bug), plantedBug: bug }));
   const search = Array.from({ length: cap }, (_, index) => tasksWith(() => index + 1)).flat();
-  const caught = new Map();
-  const take = ({ plantedBug }, report) => {
+  const caught = new Map<string, SeedReport>();
+  const take = ({ plantedBug }: { plantedBug: string }, report: SeedReport) => {
     if (report.violation !== undefined && report.seed < (caught.get(plantedBug)?.seed ?? Infinity))
       caught.set(plantedBug, report);
   };
@@ -196,14 +206,14 @@ async function runPlanted(bugs, allBugs) {
   const stale = bugs.length - caught.size;
   // The search can take many minutes, and one bug that has escaped makes it run all seeds.
   for (const { bug } of bugs) if (!caught.has(bug)) console.log(`searching for a seed that catches: ${bug}`);
-  const takeAndPrint = (task, report) => {
+  const takeAndPrint = (task: { plantedBug: string }, report: SeedReport) => {
     if (report.violation !== undefined && !caught.has(task.plantedBug))
       console.log(`seed ${report.seed} catches: ${task.plantedBug}`);
     take(task, report);
   };
   await runAll(search, takeAndPrint, ({ plantedBug }) => !caught.has(plantedBug));
   if (flags.record) {
-    const seedOf = ({ bug }) => [bug, caught.get(bug)?.seed ?? known[bug]];
+    const seedOf = ({ bug }: Bug) => [bug, caught.get(bug)?.seed ?? known[bug]];
     writeFileSync(file, `${JSON.stringify(Object.fromEntries(allBugs.map(seedOf)), null, 2)}\n`);
   } else if (stale > 0) {
     console.log(`${stale} known seeds no longer catch their bug; update them with: npm run sim -- --planted --record`);
@@ -219,31 +229,30 @@ async function runPlanted(bugs, allBugs) {
   return escaped === 0;
 }
 
-function printCrash(
-  { crashPoints: name, at, mode }: { crashPoints?: string; at?: number; mode?: string },
-  { violation },
-) {
+function printCrash({ crashPoints: name, crash }: CrashTask, violation: Violation) {
+  const { at, mode } = crash ?? {};
   console.log(`FAILED ${name}, crash (${mode}) at effect ${at}, commit ${commit}`);
   console.log(`  ${violation.invariant}: ${violation.message}`);
   console.log(`  replay: npm run sim -- --crash "${name}" --at ${at} --mode ${mode}`);
 }
 
 /** Plays one crash of one scenario; without an effect, the scenario without a crash. */
-async function runCrash(scenarios, log) {
-  if (!scenarios.includes(flags.crash) || !CRASH_MODES.includes(flags.mode)) {
+async function runCrash(scenarios: string[], log: Logging) {
+  const name = scenarios.find((each) => each === flags.crash);
+  const mode = CRASH_MODES.find((each) => each === flags.mode);
+  if (name === undefined || mode === undefined) {
     console.error(`sim: --crash is one of: ${scenarios.join(', ')}; --mode one of: ${CRASH_MODES.join(', ')}`);
     return 2;
   }
-  const crash = flags.at === undefined ? {} : { at: whole('at'), mode: flags.mode };
-  const task = { crashPoints: flags.crash, ...crash };
+  const task = { crashPoints: name, ...(flags.at !== undefined && { crash: { at: whole('at'), mode } }) };
   const report = await oneTask({ ...task, ...log });
   for (const line of report.log ?? []) console.log(`    ${line}`);
-  if (report.violation !== undefined) printCrash(task, report);
+  if (report.violation !== undefined) printCrash(task, report.violation);
   else console.log(`${flags.crash}: ${report.effects} effects, nothing broken`);
   return report.violation === undefined ? 0 : 1;
 }
 
-async function runCrashPoints(scenarios) {
+async function runCrashPoints(scenarios: string[]) {
   const every = Math.max(1, whole('crash-points'));
   let runs = 0;
   let failed = 0;
@@ -251,12 +260,12 @@ async function runCrashPoints(scenarios) {
     const { effects } = await oneTask({ crashPoints: name });
     const all = Array.from({ length: effects }, (_, index) => 1 + index);
     const points = all.filter((at) => at % every === whole('from') % every);
-    const tasks = points.flatMap((at) => CRASH_MODES.map((mode) => ({ crashPoints: name, at, mode })));
+    const tasks = points.flatMap((at) => CRASH_MODES.map((mode) => ({ crashPoints: name, crash: { at, mode } })));
     await runAll(tasks, (task, report) => {
       runs += 1;
       if (report.violation === undefined) return;
       failed += 1;
-      printCrash(task, report);
+      printCrash(task, report.violation);
     });
     console.log(`${name}: ${effects} effects, ${tasks.length} crashes`);
   }
@@ -264,21 +273,20 @@ async function runCrashPoints(scenarios) {
   return failed === 0;
 }
 
-async function oneTask(task) {
-  /** The report comes from a worker process; its shape depends on the task. */
-  let result: any;
-  await runAll([task], (_, report) => (result = report));
-  return result;
+async function oneTask<Each extends Task>(task: Each) {
+  const reports: ReportOf<Each>[] = [];
+  await runAll([task], (_, report) => reports.push(report));
+  return reports[0]!;
 }
 
 /** What to run seeds for: each profile, or with --bug each selected bug. */
-function kindsToRun(bugs, profiles) {
+function kindsToRun(bugs: Bug[], profiles: ProfileName[]): Omit<SeedTask, 'seed'>[] {
   if (flags.bug === undefined) return profiles.map((profile) => ({ profile }));
   return bugs.map(({ bug, profile }) => ({ profile, plantedBug: bug }));
 }
 
 /** Shrinks the seed that is named, or for each planted bug that is named the first seed that catches it. */
-async function runShrink(simulation, bugs, profiles) {
+async function runShrink(simulation: Simulation, bugs: Bug[], profiles: ProfileName[]) {
   const options = { simulation, startWorker, seconds: whole('within'), commit, root };
   const seeds =
     flags.seed === undefined
@@ -294,12 +302,12 @@ async function runShrink(simulation, bugs, profiles) {
 }
 
 /** Replays the scenario in a file. */
-async function runReplay({ parseScenario }) {
+async function runReplay({ parseScenario }: Simulation) {
   const { invariant, ...task } = parseScenario(readFileSync(String(flags.replay), 'utf8'));
   const report = await oneTask({ ...task, log: flags.log ?? 'info', always: flags.log !== undefined });
   for (const line of report.log ?? []) console.log(`    ${line}`);
   if (report.violation === undefined) console.log(`${task.profile} script, seed ${task.seed}: ${invariant} holds`);
-  else printFailure(task, report);
+  else printFailure(task, report.violation);
   return (report.violation === undefined) === (task.plantedBug === undefined);
 }
 
@@ -311,15 +319,18 @@ function needsPatches() {
 
 async function main() {
   await bundleSimulation(bundle, { plugins: needsPatches() ? [patchPlugin()] : [] });
-  const simulation = createRequire(import.meta.url)(bundle);
+  const simulation: Simulation = createRequire(import.meta.url)(bundle);
   const { PROFILES, PLANTED_BUGS, CRASH_SCENARIOS, RARE_STATES } = simulation;
   const names = PROFILES.map(({ name }) => name);
-  if (flags.profile !== undefined && !names.includes(flags.profile)) {
+  const profiles = names.filter((name) => name === (flags.profile ?? name));
+  if (profiles.length === 0) {
     console.error(`sim: there is no profile ${flags.profile}; there are ${names.join(' and ')}`);
     return 2;
   }
-  const profiles = flags.profile === undefined ? names : [flags.profile];
-  const allBugs = [...PATCHED_BUGS.filter(({ profile }) => profile !== undefined), ...PLANTED_BUGS];
+  const allBugs = [
+    ...PATCHED_BUGS.flatMap(({ bug, profile }) => (profile === undefined ? [] : { bug, profile })),
+    ...PLANTED_BUGS,
+  ];
   const bugs = allBugs.filter(({ bug, profile }) => profiles.includes(profile) && bug.includes(flags.bug ?? ''));
   if (flags.bug !== undefined && bugs.length === 0) {
     console.error(`sim: no planted bug of ${profiles.join(' and ')} has a name with "${flags.bug}"`);

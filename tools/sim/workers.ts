@@ -1,34 +1,40 @@
 // The processes of tools/sim that run seeds.
 import { fork } from 'node:child_process';
 import { join } from 'node:path';
+import type { ReportOf, Task } from './tasks.ts';
 
 /** Short-lived garbage is most of what a run makes: a larger nursery spares the collector a tenth of the time. */
 export const WORKER_FLAGS = ['--enable-source-maps', '--max-semi-space-size=64'];
+
+export interface Worker {
+  /** Rejects if the process ends. */
+  run<Each extends Task>(task: Each): Promise<ReportOf<Each>>;
+  end(): void;
+}
 
 /**
  * A pool of at most `count` processes that load `bundle`. Idle workers are reused, because JIT warm-up takes ten CPU
  * seconds.
  */
 export function createWorkers(bundle: string, count: number) {
-  const idle = [];
+  const idle: Worker[] = [];
 
   /** Starts a worker; `run` gives it one task at a time. */
-  function startWorker() {
+  function startWorker(): Worker {
     const child = fork(join(import.meta.dirname, 'worker.ts'), [bundle], {
       execArgv: WORKER_FLAGS,
     });
-    let pending;
-    child.on('message', (result) => pending?.resolve(result));
+    let pending: { reject(error: Error): void; task: Task } | undefined;
     child.on('exit', (code, signal) =>
       pending?.reject(
         new Error(`a simulation process ended with ${code ?? signal} in ${JSON.stringify(pending.task)}`),
       ),
     );
     return {
-      run: (task) =>
-        new Promise((resolve, reject) => {
-          pending = { resolve, reject, task };
-          child.send(task);
+      run: <Each extends Task>(task: Each) =>
+        new Promise<ReportOf<Each>>((resolve, reject) => {
+          pending = { reject, task };
+          child.once('message', resolve).send(task);
         }),
       end: () => {
         pending = undefined;
@@ -38,7 +44,11 @@ export function createWorkers(bundle: string, count: number) {
   }
 
   /** Runs all tasks that are still `wanted`, one per worker at a time. */
-  async function runAll(tasks, onReport, wanted = (_task) => true) {
+  async function runAll<Each extends Task>(
+    tasks: readonly Each[],
+    onReport: (task: Each, report: ReportOf<Each>) => unknown,
+    wanted = (_task: Each) => true,
+  ) {
     const queue = [...tasks];
     await Promise.all(
       Array.from({ length: Math.min(count, queue.length) }, async () => {

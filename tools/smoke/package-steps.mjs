@@ -7,8 +7,21 @@ import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import { namesIn, startScript, until, WAIT_MS } from './support.mjs';
 
+/** @import * as milenaKafka from '../../apps/milena-kafka/src/index.ts' */
+/** @import * as kafkajs from 'kafkajs' */
+/** @typedef {milenaKafka.Kafka & Partial<milenaKafka.KafkaWithSchemaRegistry>} Handle */
+/**
+ * @typedef {object} Installed
+ * @property {string} main The script of the package's command.
+ * @property {(cluster: { brokers: readonly string[] }) => kafkajs.Kafka} clientOf
+ * @property {<Value>(options: milenaKafka.KafkaOptions, use: (kafka: Handle) => Value | Promise<Value>) => Promise<Value>} withKafka
+ */
+/** @typedef {(installed: Installed, directory: string) => Promise<void>} Step */
+
+/** @type {(kafka: Handle, topic: string) => Promise<unknown[]>} */
 const valuesOf = async (kafka, topic) => (await kafka.messages(topic)).map(({ value }) => value);
 
+/** @type {Step} */
 async function producesAndConsumes({ withKafka, clientOf }) {
   const codecs = ['gzip', 'snappy', 'lz4', 'zstd'];
   const compressed = codecs.map((codec) => [codec, { config: { 'compression.type': codec }, messages: [codec] }]);
@@ -17,11 +30,12 @@ async function producesAndConsumes({ withKafka, clientOf }) {
     for (const codec of codecs) assert.deepEqual(await valuesOf(kafka, codec), [codec]);
     const producer = clientOf(kafka).producer({ idempotent: true });
     const consumer = clientOf(kafka).consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
+    /** @param {string} value */
     const send = (value) => producer.send({ topic: 'orders', messages: [{ partition: 0, value }] });
     const seen = new Set();
     await producer.connect();
     await send('a');
-    await kafka.faults.killBroker((await kafka.offsets('orders'))[0].leader);
+    await kafka.faults.killBroker((await kafka.offsets('orders'))[0]?.leader ?? -1);
     await send('b');
     await consumer.subscribe({ topic: 'orders', fromBeginning: true });
     await consumer.run({ eachMessage: async ({ message }) => void seen.add(`${message.value}`) });
@@ -31,6 +45,7 @@ async function producesAndConsumes({ withKafka, clientOf }) {
   });
 }
 
+/** @type {Step} */
 async function restarts({ withKafka }, dataDir) {
   // Windows reserves the names of devices, also before a dot, and drops a dot at the end of a name.
   const topics = ['orders', 'orders.', 'con', 'aux.events', 'nul.', 'x'.repeat(249)];
@@ -40,7 +55,7 @@ async function restarts({ withKafka }, dataDir) {
     // Where the file system ignores case, this is the same directory.
     const alias = join(dirname(dataDir), dataDir.slice(dirname(dataDir).length).replace('smoke', 'SMOKE'));
     await assert.rejects(kafka.fresh({ dataDir: existsSync(alias) ? alias : dataDir, brokers: 2 }), /is in use/);
-    return Number(kafka.brokers[0].split(':')[1]);
+    return Number(kafka.brokers[0]?.split(':')[1]);
   });
   await assert.rejects(once(connect(port, '127.0.0.1'), 'connect'), { code: 'ECONNREFUSED' });
   await withKafka({ dataDir, brokers: 2 }, async (kafka) => {
@@ -48,6 +63,7 @@ async function restarts({ withKafka }, dataDir) {
   });
 }
 
+/** @type {Step} */
 async function deletesTopics({ withKafka }, dataDir) {
   await withKafka({ dataDir }, async (kafka) => {
     for (const value of ['a', 'b', 'c']) {
@@ -64,6 +80,7 @@ async function deletesTopics({ withKafka }, dataDir) {
   await withKafka({ dataDir }, async (kafka) => assert.deepEqual(await valuesOf(kafka, 'orders'), ['c']));
 }
 
+/** @type {Step} */
 async function separatesTopicsByCase({ withKafka }, dataDir) {
   await withKafka({ dataDir }, async (kafka) => {
     await kafka.produce('orders', 'lower');
@@ -75,6 +92,7 @@ async function separatesTopicsByCase({ withKafka }, dataDir) {
   await withKafka({ dataDir }, async (kafka) => assert.deepEqual(await valuesOf(kafka, 'orders'), ['lower', 'case']));
 }
 
+/** @type {Step} */
 async function cleansLogs({ withKafka }, dataDir) {
   const config = { 'segment.bytes': 2 ** 20, 'retention.ms': 3_600_000 };
   const topics = { events: { config }, prices: { config: { ...config, 'cleanup.policy': 'compact' } } };
@@ -82,7 +100,9 @@ async function cleansLogs({ withKafka }, dataDir) {
     key: `${index % 2}`,
     value: `${index}`.padEnd(100_000),
   }));
+  /** @param {string} topic */
   const segmentsOf = (topic) => namesIn(join(dataDir, 'node-1', `${topic}-0`), /\.log/);
+  /** @param {Handle} kafka */
   async function checkCleaned(kafka) {
     assert.deepEqual(await valuesOf(kafka, 'events'), []);
     const offsets = (await kafka.messages('prices')).map(({ offset }) => offset);
@@ -99,6 +119,7 @@ async function cleansLogs({ withKafka }, dataDir) {
   await withKafka({ dataDir }, checkCleaned);
 }
 
+/** @type {Step} */
 async function writesSnapshots({ withKafka }, dataDir) {
   const config = {
     'metadata.log.max.record.bytes.between.snapshots': 1,
@@ -117,7 +138,9 @@ async function writesSnapshots({ withKafka }, dataDir) {
   });
 }
 
+/** @type {Step} */
 async function decodesWithSchemas({ withKafka }, dataDir) {
+  /** @type {Record<string, milenaKafka.NewSchema>} */
   const subjects = {
     avro: { schema: { type: 'record', name: 'Order', fields: [{ name: 'cents', type: 'int' }] } },
     protobuf: { schemaType: 'PROTOBUF', schema: 'syntax = "proto3"; message Order { int32 cents = 1; }' },
@@ -127,7 +150,9 @@ async function decodesWithSchemas({ withKafka }, dataDir) {
   await withKafka({ dataDir, schemaRegistry: { subjects } }, async (kafka) => {
     for (const [subject, payload] of Object.entries(payloads)) {
       const response = await fetch(`${kafka.schemaRegistryUrl}/subjects/${subject}/versions/1`);
-      await kafka.produce('orders', Buffer.of(0, 0, 0, 0, JSON.parse(await response.text()).id, ...payload));
+      /** @type {{ id: number }} */
+      const { id } = JSON.parse(await response.text());
+      await kafka.produce('orders', Buffer.of(0, 0, 0, 0, id, ...payload));
     }
   });
   await withKafka({ dataDir, schemaRegistry: true }, async (kafka) =>
@@ -135,13 +160,14 @@ async function decodesWithSchemas({ withKafka }, dataDir) {
   );
 }
 
+/** @type {Step} */
 async function commandSurvivesKill({ withKafka, clientOf, main }, directory) {
   const dataDir = join(directory, 'data');
   const seed = join(directory, 'seed.yaml');
   writeFileSync(seed, 'topics:\r\n  orders:\r\n    messages: [seeded]\r\n');
   for (const signal of /** @type {const} */ (['SIGKILL', 'SIGINT'])) {
     const command = await startScript([main, '--port', '0', '--data-dir', dataDir, '--seed', seed]);
-    const producer = clientOf({ brokers: command.line.match(/127\.0\.0\.1:\d+/) }).producer();
+    const producer = clientOf({ brokers: command.line.match(/127\.0\.0\.1:\d+/) ?? [] }).producer();
     await producer.connect();
     await producer.send({ topic: 'orders', messages: [{ value: signal }] });
     await producer.disconnect();
@@ -161,15 +187,20 @@ async function commandSurvivesKill({ withKafka, clientOf, main }, directory) {
 /**
  * Returns the steps by name. Each takes an empty directory.
  * @param {string} project A directory in which milena-kafka and kafkajs are installed.
+ * @returns {Record<string, (directory: string) => Promise<void>>}
  */
 export function packageSteps(project) {
   const load = createRequire(join(project, 'package.json'));
+  /** @type {typeof milenaKafka} */
   const { startKafka } = load('milena-kafka');
+  /** @type {typeof kafkajs} */
   const { Kafka, logLevel } = load('kafkajs');
   const retry = { maxRetryTime: 500, retries: 100 };
+  /** @type {Installed} */
   const installed = {
     main: join(dirname(load.resolve('milena-kafka')), 'main.js'),
-    clientOf: ({ brokers }) => new Kafka({ brokers, logLevel: logLevel.NOTHING, connectionTimeout: 30_000, retry }),
+    clientOf: ({ brokers }) =>
+      new Kafka({ brokers: [...brokers], logLevel: logLevel.NOTHING, connectionTimeout: 30_000, retry }),
     async withKafka(options, use) {
       const kafka = await startKafka({ log: 'error', ...options });
       try {

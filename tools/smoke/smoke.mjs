@@ -10,7 +10,7 @@ import { packageSteps } from './package-steps.mjs';
 
 const STEP_TIMEOUT_MS = 600_000;
 
-const [, , what, path] = process.argv;
+const [, , what = '', path] = process.argv;
 if (!['package', 'cluster'].includes(what) || path === undefined) {
   console.error('usage: smoke.mjs package DIRECTORY | cluster MAIN');
   process.exit(2);

@@ -8,7 +8,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 /** Long, because an emulator is many times slower than the real machine. */
 export const WAIT_MS = 180_000;
 
-/** Polls `condition` until it is true. */
+/**
+ * Polls `condition` until it is true.
+ * @param {string} what
+ * @param {() => boolean | Promise<boolean>} condition
+ */
 export async function until(what, condition) {
   const deadline = performance.now() + WAIT_MS;
   while (!(await condition())) {
@@ -17,7 +21,11 @@ export async function until(what, condition) {
   }
 }
 
-/** The names in a directory that match `pattern`. */
+/**
+ * The names in a directory that match `pattern`.
+ * @param {string} directory
+ * @param {RegExp} pattern
+ */
 export const namesIn = (directory, pattern) => readdirSync(directory).filter((name) => pattern.test(name));
 
 /**
@@ -33,6 +41,7 @@ export async function startScript(args) {
   const kill = () => child.kill();
   process.once('exit', kill);
   const exited = once(child, 'exit').finally(() => process.off('exit', kill));
+  /** @type {string} */
   const line = await new Promise((resolve, reject) => {
     createInterface({ input: child.stdout }).once('line', resolve);
     child.once('close', (code) => reject(new Error(`${args.join(' ')}: exit ${code}\n${log}`)));

@@ -7,6 +7,20 @@ import { findCycles } from './cycles.ts';
 import { brokenLinks } from './links.ts';
 import { vocabularyFindings } from './vocabulary.ts';
 
+interface Manifest {
+  name: string;
+  version: string;
+  /** A path, or paths by condition. */
+  exports?: Record<string, string | Record<string, string>>;
+  dependencies?: Record<string, string>;
+  devDependencies?: Record<string, string>;
+}
+
+interface Tsconfig {
+  compilerOptions: { outDir: string; tsBuildInfoFile: string };
+  references: { path: string }[];
+}
+
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const warningLines = 500;
 const blobBytesMax = 1024 * 1024;
@@ -20,7 +34,9 @@ const tracked = execFileSync('git', ['ls-files', '--cached', '--others', '--excl
   .split('\n')
   .filter((path) => path !== '' && existsSync(join(root, path)));
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
-const findings = [];
+const readManifest = (path: string): Manifest => JSON.parse(read(path));
+const readTsconfig = (directory: string): Tsconfig => JSON.parse(read(`${directory}/tsconfig.json`));
+const findings: string[] = [];
 const report = (path: string, message: string) => findings.push(`${path}: ${message}`);
 
 const isGenerated = (path: string) => path.includes('/gen/');
@@ -28,14 +44,14 @@ const isGenerated = (path: string) => path.includes('/gen/');
 function importsOf(text: string) {
   const statement =
     /^(?:import|export)\s(?:[^;'"]*?\sfrom\s+)?['"]([^'"]+)['"]|\b(?:import|require)\(\s*'([^']+)'\s*\)/gm;
-  return [...text.matchAll(statement)].map((match) => match[1] ?? match[2]);
+  return [...text.matchAll(statement)].map((match) => match[1] ?? match[2] ?? '');
 }
 const sources = tracked.filter((path) => /\.(tsx?|cts|mjs|cjs)$/.test(path) && !isGenerated(path));
 const libSources = sources.filter((path) => /^(libs|apps)\/.*\.tsx?$/.test(path));
 const packages = new Map(
   tracked
     .filter((path) => /^(libs\/[^/]+|apps)\/[^/]+\/package\.json$/.test(path))
-    .map((path) => [dirname(path), JSON.parse(read(path))]),
+    .map((path) => [dirname(path), readManifest(path)]),
 );
 
 function checkFiles() {
@@ -59,7 +75,7 @@ function checkLibDirectories() {
   for (const [directory, { exports }] of packages) {
     if (!existsSync(join(root, directory, 'README.md'))) report(directory, 'has no README.md');
     // A lib of generated code has a subpath export for each file instead.
-    if (exports?.['./*'] !== undefined && isGenerated(exports['./*'])) continue;
+    if (typeof exports?.['./*'] === 'string' && isGenerated(exports['./*'])) continue;
     const entry = directory.startsWith('libs/') ? 'src/index.ts' : 'src/main.ts';
     if (![entry, `${entry}x`].some((each) => isLibSource.has(`${directory}/${each}`)))
       report(directory, `has no ${entry}`);
@@ -76,7 +92,7 @@ const directoryOf = new Map([...packages].map(([directory, { name }]) => [name, 
 /** Every import is declared in the workspace's package.json and tsconfig references. knip reports unused dependencies. */
 function checkDependencies() {
   for (const [directory, manifest] of packages) {
-    const used = new Set();
+    const used = new Set<string>();
     const inside = tracked.filter((path) => path.startsWith(`${directory}/`) && /\.tsx?$/.test(path));
     for (const name of inside.flatMap((path) => importsOf(read(path)))) {
       if (name.startsWith('.') || name.startsWith('node:')) continue;
@@ -88,9 +104,7 @@ function checkDependencies() {
       );
     }
     const declared = new Set(Object.keys(manifest.dependencies ?? {}));
-    const references = new Set(
-      JSON.parse(read(`${directory}/tsconfig.json`)).references.map(({ path }) => normalize(join(directory, path))),
-    );
+    const references = new Set(readTsconfig(directory).references.map(({ path }) => normalize(join(directory, path))));
     for (const name of used) {
       if (name.startsWith('@milena/')) {
         const target = directoryOf.get(name);
@@ -100,24 +114,24 @@ function checkDependencies() {
       if (!declared.has(name) && !isTool(name)) report(`${directory}/package.json`, `does not declare ${name}`);
     }
     for (const target of references) {
-      if (!used.has(packages.get(target)?.name))
+      if (!used.has(packages.get(target)?.name ?? ''))
         report(`${directory}/tsconfig.json`, `references ${target} but never imports it`);
     }
   }
-  const rootManifest = JSON.parse(read('package.json'));
+  const rootManifest = readManifest('package.json');
   const inWorkspaces = new Set([...packages.values()].flatMap(({ dependencies }) => Object.keys(dependencies ?? {})));
-  for (const name of Object.keys(rootManifest.dependencies)) {
+  for (const name of Object.keys(rootManifest.dependencies ?? {})) {
     if (!inWorkspaces.has(name) && !isTool(name)) report('package.json', `pins ${name}, which no workspace declares`);
   }
   for (const [name, version] of Object.entries({ ...rootManifest.dependencies, ...rootManifest.devDependencies })) {
-    if (!/^\d+\.\d+\.\d+$/.test(version)) report('package.json', `${name} is not pinned exactly`);
+    if (!/^(npm:.+@)?\d+\.\d+\.\d+$/.test(version)) report('package.json', `${name} is not pinned exactly`);
   }
 }
 
 /** A copied tsconfig.json that keeps its output paths overwrites the declarations of the lib that it was copied from. */
 function checkOutputDirectories() {
   for (const directory of packages.keys()) {
-    const { outDir, tsBuildInfoFile } = JSON.parse(read(`${directory}/tsconfig.json`)).compilerOptions;
+    const { outDir, tsBuildInfoFile } = readTsconfig(directory).compilerOptions;
     const expected = `dist/types/${directory}`;
     if (join(directory, outDir) !== expected || dirname(join(directory, tsBuildInfoFile)) !== expected)
       report(`${directory}/tsconfig.json`, `must write its output to ${expected}`);
@@ -128,12 +142,12 @@ function checkOutputDirectories() {
 const buildImports = sources.filter((path) => path.startsWith('tools/build/')).flatMap((path) => importsOf(read(path)));
 
 /** Whether a package is a tool of the repository, which no workspace has to declare. */
-function isTool(name) {
-  return name in JSON.parse(read('package.json')).devDependencies || buildImports.includes(name);
+function isTool(name: string) {
+  return name in (readManifest('package.json').devDependencies ?? {}) || buildImports.includes(name);
 }
 
 /** File that a relative import in `path` names. */
-function targetOf(path: string, name) {
+function targetOf(path: string, name: string) {
   const target = normalize(join(dirname(path), name.replace(/\.js$/, '')));
   return [`${target}.ts`, `${target}.tsx`, `${target}/index.ts`].find((each) => isLibSource.has(each));
 }
@@ -150,25 +164,26 @@ const relativeImports = new Map(
 
 /** Rejects import cycles, including type-only ones. Break a cycle with an interface in the lower file. */
 function checkCycles() {
-  for (const cycle of findCycles(relativeImports)) report(cycle[0], `is part of an import cycle: ${cycle.join(' ')}`);
+  for (const cycle of findCycles(relativeImports))
+    report(cycle[0] ?? '', `is part of an import cycle: ${cycle.join(' ')}`);
 }
 
 /** Follows re-exports to the declarations that a file exports. `names` limits the result; without it, all are returned. */
-function exportedDeclarations(path: string, names) {
+function exportedDeclarations(path: string, names?: string[]): { path: string; name: string; textBefore: string }[] {
   const text = read(path);
-  const isWanted = (name) => names?.includes(name) ?? true;
+  const isWanted = (name = '') => names?.includes(name) ?? true;
   const declaration =
     /^export (?:declare )?(?:abstract )?(?:async )?(?:function\*?|class|interface|type|const) (\w+)/gm;
   const own = [...text.matchAll(declaration)]
     // Overloads, and a type with the name of a constant, share the docstring of the first declaration.
     .filter((match, index, all) => isWanted(match[1]) && all.findIndex((each) => each[1] === match[1]) === index)
-    .map((match) => ({ path, name: match[1], textBefore: text.slice(0, match.index) }));
+    .map((match) => ({ path, name: match[1] ?? '', textBefore: text.slice(0, match.index) }));
   const reexported = [...text.matchAll(/^export (?:type )?\{([^}]*)\} from '(\.[^']*)'/gm)].flatMap(
-    ([, list, from]) => {
+    ([, list = '', from = '']) => {
       const target = targetOf(path, from);
       const originals = [...list.matchAll(/(?:type )?(\w+)(?: as (\w+))?/g)]
         .filter(([, name, alias]) => isWanted(alias ?? name))
-        .map(([, name]) => name);
+        .map(([, name = '']) => name);
       return target === undefined ? [] : exportedDeclarations(target, originals);
     },
   );
@@ -181,7 +196,9 @@ function exportedDeclarations(path: string, names) {
  */
 function checkDocstrings() {
   const entryPoints = [...packages].flatMap(([directory, { exports = {} }]) =>
-    Object.values(exports).map((entry) => join(directory, entry['@milena/source'] ?? '')),
+    Object.values(exports).flatMap((entry) =>
+      typeof entry === 'string' ? [] : join(directory, entry['@milena/source'] ?? ''),
+    ),
   );
   for (const entryPoint of [...entryPoints, 'apps/milena-kafka/src/index.ts'].filter((each) => isLibSource.has(each))) {
     for (const { path, name, textBefore } of exportedDeclarations(entryPoint)) {
@@ -208,12 +225,12 @@ function checkDecisionIndex() {
 
 /** The root package.json has the release version; its copies agree with it, and workspace packages have none of their own. */
 function checkVersion() {
-  const { version } = JSON.parse(read('package.json'));
+  const { version } = readManifest('package.json');
   const constantFile = 'libs/foundation/model/src/version.ts';
   const chartFile = 'docker/helm/milena/Chart.yaml';
   const copies = {
     [constantFile]: /MILENA_VERSION = '(.*)'/.exec(read(constantFile))?.[1],
-    'package-lock.json': JSON.parse(read('package-lock.json')).version,
+    'package-lock.json': readManifest('package-lock.json').version,
     [chartFile]: /^version: (.*)\nappVersion: \1$/m.exec(read(chartFile))?.[1],
   };
   for (const [path, copy] of Object.entries(copies))

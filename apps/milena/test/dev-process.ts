@@ -2,7 +2,6 @@ import { execFile, execFileSync, spawn, type ChildProcess } from 'node:child_pro
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { ProcessRole } from '@milena/model';
 import type { ReadyLine } from '../src/dev/ready-line';
 
 export type { ReadyLine };

@@ -2,19 +2,22 @@
 // It prints the case's notes. If the case fails, it also prints the error and the clusters' logs, and exits with 1.
 import { resolve } from 'node:path';
 import { foundLeaks, watchedEnvironment } from '../harness/canaries/canaries.ts';
+import type { StartCluster } from '../harness/case-context.ts';
 import { clusterKinds } from '../harness/cluster-kinds.ts';
 import { logsOfLatestClusters } from '../harness/cluster.ts';
+import type { CaseModule } from './find-cases.ts';
 
 const [file = '', kind = '', rounds] = process.argv.slice(2);
+const starters: Record<string, StartCluster> = clusterKinds;
 
 // Every Milena process that the case starts gets canary secrets, and its output is searched for them.
 Object.assign(process.env, watchedEnvironment());
 try {
-  const { run } = await import(resolve(file));
+  const { run }: CaseModule = await import(resolve(file));
   let clustersStarted = 0;
-  const startCluster = (options) => {
+  const startCluster: StartCluster = (options) => {
     clustersStarted += 1;
-    return clusterKinds[kind](options);
+    return starters[kind]!(options);
   };
   await run(console.log, { startCluster, ...(rounds && { rounds: Number(rounds) }) });
   // A case that imports `startCluster` would pass on a plaintext KRaft cluster, under the name of another kind.

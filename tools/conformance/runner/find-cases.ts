@@ -1,9 +1,10 @@
 // Finds the conformance cases, tools/conformance/<area>/<behaviour>.ts, and validates what each one declares.
 import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
-import { needsOfKind } from '../harness/cluster-kinds.ts';
+import type { CaseContext, Note } from '../harness/case-context.ts';
+import { needsOfKind, type ClusterKind } from '../harness/cluster-kinds.ts';
 import { root } from '../harness/cluster.ts';
-import { PREREQUISITES } from '../harness/prerequisites.ts';
+import { PREREQUISITES, type Prerequisite } from '../harness/prerequisites.ts';
 
 /** `core` runs in every CI gate, `rotation` in the gates that select it, `full` only in `.ci/run full`. */
 export const TIERS = ['core', 'rotation', 'full'];
@@ -16,33 +17,41 @@ export interface Case {
   name: string;
   /** Path of the module, relative to the repository. */
   file: string;
-  /** A key of `clusterKinds` in harness/cluster-kinds.ts. */
-  kind: string;
+  kind: ClusterKind;
   title: string;
   /** One of {@link TIERS}. */
   tier: string;
   timeoutMs: number;
-  /** Files and directories whose changes select the case, its own file included. */
+  /** Files and directories that the case tests, and that neither its imports nor the projects of its area lead to. */
   covers: string[];
-  /** Names of prerequisites (harness/prerequisites.ts). */
-  needs: string[];
+  needs: Prerequisite[];
   /** A quiet case mostly waits, so it runs beside a busy one. */
   lane: 'busy' | 'quiet' | 'alone';
+}
+
+/** What the file of a case exports (docs/internals/testing.md). `findCases` checks it. */
+export interface CaseModule extends Pick<Case, 'title' | 'tier' | 'timeoutMs' | 'needs'> {
+  covers?: string[];
+  clusterKinds?: ClusterKind[];
+  gateClusterKinds?: ClusterKind[];
+  isQuiet?: boolean;
+  isAlone?: boolean;
+  run(note: Note, context: CaseContext): unknown;
 }
 
 /** Returns every case, sorted by name. Throws if a declaration is missing or wrong. */
 export async function findCases(): Promise<Case[]> {
   const files = globSync('*/*.ts', { cwd: directory, exclude: ['harness/*', 'runner/*'] }).sort();
-  const modules = await Promise.all(files.map((file) => import(join(directory, file))));
-  return files.flatMap((file, index) => casesOf(file, modules[index]));
+  const modules: CaseModule[] = await Promise.all(files.map((file) => import(join(directory, file))));
+  return files.flatMap((file, index) => casesOf(file, modules[index]!));
 }
 
-function casesOf(path: string, declared): Case[] {
+function casesOf(path: string, declared: CaseModule): Case[] {
   const file = `tools/conformance/${path}`;
   const { clusterKinds = ['quorum'], gateClusterKinds = defaultGateKinds(clusterKinds, declared.tier) } = declared;
   const problem = findProblem({ ...declared, clusterKinds, gateClusterKinds });
   if (problem !== undefined) throw new Error(`${file}: ${problem}`);
-  const { title, tier, timeoutMs, covers, needs, isQuiet, isAlone } = declared;
+  const { title, tier, timeoutMs, covers = [], needs, isQuiet, isAlone } = declared;
   return clusterKinds.map((kind) => ({
     name: path.replace(/\.ts$/, kind === 'quorum' ? '' : `@${kind}`),
     file,
@@ -50,20 +59,29 @@ function casesOf(path: string, declared): Case[] {
     title,
     tier: gateClusterKinds.includes(kind) ? tier : 'full',
     timeoutMs,
-    covers: [file, ...covers],
+    covers,
     needs: [...needs, ...needsOfKind[kind]],
     lane: isQuiet ? 'quiet' : isAlone ? 'alone' : 'busy',
   }));
 }
 
 /** The first kind. In the rotation also `secured`, which costs no time there because it alternates with `quorum`. */
-function defaultGateKinds(clusterKinds, tier) {
+function defaultGateKinds(clusterKinds: ClusterKind[], tier: string) {
   if (!Array.isArray(clusterKinds)) return [];
   return clusterKinds.filter((kind, index) => index === 0 || (kind === 'secured' && tier === 'rotation'));
 }
 
-function findProblem({ title, tier, timeoutMs, covers, needs, run, clusterKinds, gateClusterKinds }) {
-  const isAmong = (values, allowed: string[]) =>
+function findProblem({
+  title,
+  tier,
+  timeoutMs,
+  covers = [],
+  needs,
+  run,
+  clusterKinds = [],
+  gateClusterKinds,
+}: CaseModule) {
+  const isAmong = (values: readonly string[] | undefined, allowed: readonly string[]) =>
     Array.isArray(values) && values.every((value) => allowed.includes(value));
   const kinds = Object.keys(needsOfKind);
   if (typeof title !== 'string') return 'the case must export a `title`';
@@ -73,7 +91,6 @@ function findProblem({ title, tier, timeoutMs, covers, needs, run, clusterKinds,
   if (!isAmong(gateClusterKinds, clusterKinds)) return '`gateClusterKinds` must be a subset of `clusterKinds`';
   if (!TIERS.includes(tier)) return `\`tier\` must be one of ${TIERS.join(', ')}`;
   if (!(timeoutMs > 0)) return '`timeoutMs` must be a positive number';
-  if (!Array.isArray(covers) || covers.length === 0) return '`covers` must list at least one path';
   // After a rename, a stale path would silently stop selecting the case.
   const stale = covers.find((path) => !existsSync(join(root, path)));
   return stale === undefined ? undefined : `\`covers\` lists ${stale}, which does not exist`;

@@ -22,8 +22,8 @@ export function junitReport(results: CaseResult[]) {
   ].join('\n');
 }
 
-function testCase({ name, outcome, seconds, reason = '', notes = '' }) {
-  const message = `message="${escape(reason.split('\n')[0])}"`;
+function testCase({ name, outcome, seconds, reason = '', notes = '' }: CaseResult) {
+  const message = `message="${escape(reason.split('\n')[0]!)}"`;
   return [
     `  <testcase classname="${name.split('/')[0]}" name="${name}" time="${seconds.toFixed(1)}">`,
     ...(outcome === 'failed' ? [`    <failure ${message}>${escape(reason)}</failure>`] : []),
@@ -34,7 +34,7 @@ function testCase({ name, outcome, seconds, reason = '', notes = '' }) {
 }
 
 /** XML 1.0 cannot represent most control characters, and the output of a failed client may contain any. */
-function escape(text) {
+function escape(text: string) {
   return stripVTControlCharacters(text)
     .replaceAll(/[^\t\n\r\x20-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '\ufffd')
     .replaceAll(/[<>&"]/g, (character) => `&#${character.charCodeAt(0)};`);

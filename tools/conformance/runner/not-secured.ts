@@ -26,6 +26,7 @@ export const NOT_SECURED = {
   'starts no cluster': [
     'deployment/helm-template',
     'docs/site',
+    'repository/',
     'security/dependency-audit',
     'tiered-storage/s3-contract',
   ],
@@ -108,7 +109,7 @@ export const NOT_SECURED = {
  * Returns a message for each case that neither runs secured nor has a reason, and for each entry that is out of date.
  */
 export function findUnexplained(cases: Pick<Case, 'name' | 'kind'>[], reasons: Record<string, string[]>) {
-  const nameOf = ({ name }) => name.split('@')[0];
+  const nameOf = ({ name }: Pick<Case, 'name'>) => name.split('@')[0]!;
   const secured = new Set(cases.filter(({ kind }) => kind === 'secured').map(nameOf));
   const others = [...new Set(cases.map(nameOf))].filter((name) => !secured.has(name));
   const entries = Object.values(reasons).flat();

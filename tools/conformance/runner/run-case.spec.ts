@@ -10,11 +10,11 @@ afterAll(() => rmSync(directory, { recursive: true }));
 function runBody(body: string, timeoutMs = 60_000, kind = 'quorum') {
   const file = join(directory, 'case.mjs');
   writeFileSync(file, `export async function run(note) { ${body} }`);
-  return runCase({ file, kind, timeoutMs, needs: [] });
+  return runCase({ file, kind, timeoutMs, needs: [] }, { seed: 1 });
 }
 
 /** A killed process stays in /proc as a zombie until its new parent collects it, with an empty command line. */
-const isRunning = (pid) => existsSync(`/proc/${pid}`) && readFileSync(`/proc/${pid}/cmdline`, 'utf8') !== '';
+const isRunning = (pid: string) => existsSync(`/proc/${pid}`) && readFileSync(`/proc/${pid}/cmdline`, 'utf8') !== '';
 
 it('returns the notes and the error of a case that fails', async () => {
   const outcome = await runBody(`note('so far so good'); throw new Error('a record is lost');`);
@@ -61,5 +61,5 @@ it('removes the detached processes and the temporary files that a case leaves be
     note(spawn('sleep', ['60'], { detached: true, stdio: 'ignore' }).pid + ' ' + (await import('node:os')).tmpdir());`);
   const [pid, temporary = ''] = notes.split(' ');
   expect(notes).toMatch(/^\d+ \//);
-  expect([error, isRunning(pid), existsSync(temporary)]).toEqual([undefined, false, false]);
+  expect([error, isRunning(pid!), existsSync(temporary)]).toEqual([undefined, false, false]);
 });

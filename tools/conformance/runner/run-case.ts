@@ -22,7 +22,7 @@ const NO_CLUSTER_SELECTED = {
 const WITHOUT_KAFKAJS_WARNING = '--disable-warning=TimeoutNegativeWarning';
 
 /** Temporary directories of the cases in progress. */
-const inProgress = new Set();
+const inProgress = new Set<string>();
 
 /**
  * Runs a case and removes every process and temporary file that it leaves behind.
@@ -30,7 +30,7 @@ const inProgress = new Set();
  */
 export async function runCase(
   { file, kind, timeoutMs, needs }: Pick<Case, 'file' | 'kind' | 'timeoutMs' | 'needs'>,
-  rounds?: number,
+  { seed, rounds }: { seed: number; rounds?: number | undefined },
 ): Promise<{ seconds: number; notes: string; error: string | undefined }> {
   const started = performance.now();
   const directory = mkdtempSync(join(tmpdir(), 'milena-case-'));
@@ -42,14 +42,22 @@ export async function runCase(
   const args = [join(import.meta.dirname, 'case-process.ts'), file, kind, ...(rounds ? [`${rounds}`] : [])];
   const node = [process.execPath, WITHOUT_KAFKAJS_WARNING, ...args];
   const { command, env } = needs.includes('firewall') ? inOwnNetwork(node) : { command: node, env: {} };
-  const child = spawn(command[0], command.slice(1), {
+  const child = spawn(command[0]!, command.slice(1), {
     stdio: ['ignore', ...outputs],
-    env: { ...process.env, ...NO_CLUSTER_SELECTED, ...env, TMPDIR: directory, CONFORMANCE_CASE: directory },
+    env: {
+      ...process.env,
+      ...NO_CLUSTER_SELECTED,
+      ...env,
+      TMPDIR: directory,
+      CONFORMANCE_CASE: directory,
+      CONFORMANCE_SEED: `${seed}`,
+    },
     timeout: rounds ? undefined : timeoutMs,
     killSignal: 'SIGKILL',
   });
   outputs.forEach(closeSync);
-  const [code, signal] = await once(child, 'exit');
+  await once(child, 'exit');
+  const { exitCode: code, signalCode: signal } = child;
   const printed = readFileSync(stderr, 'utf8').trim();
   const notes = readFileSync(stdout, 'utf8').trim();
   cleanUp(directory);
@@ -79,12 +87,12 @@ function cleanUp(directory: string) {
 /** Services start sessions of their own and outlive their parents, so only the inherited variable identifies them. */
 function processesOf(directory: string) {
   const pids = (unlessGone(() => readdirSync('/proc')) ?? []).filter((name) => /^\d+$/.test(name));
-  const environmentOf = (pid: number) => unlessGone(() => readFileSync(`/proc/${pid}/environ`, 'utf8')) ?? '';
+  const environmentOf = (pid: string) => unlessGone(() => readFileSync(`/proc/${pid}/environ`, 'utf8')) ?? '';
   return pids.filter((pid) => environmentOf(pid).includes(`CONFORMANCE_CASE=${directory}\0`)).map(Number);
 }
 
 /** A process may exit at any moment, or belong to another user. */
-function unlessGone(action) {
+function unlessGone<Value>(action: () => Value) {
   try {
     return action();
   } catch {

@@ -1,14 +1,14 @@
 import type { Case } from './find-cases.ts';
 import { plannedSeconds, selectRotation, selectShard } from './select-cases.ts';
 
-const caseOf = (name: string, declared = {}): Case => ({
+const caseOf = (name: string, declared: Partial<Case> = {}): Case => ({
   name,
   file: `${name}.ts`,
   kind: 'quorum',
   title: name,
   tier: 'rotation',
   timeoutMs: 300_000,
-  covers: [`${name}.ts`, `libs/${name}/`],
+  covers: [],
   needs: [],
   lane: 'busy',
   ...declared,
@@ -18,8 +18,8 @@ const cases = names.map((name) => caseOf(name));
 const durations = { cases: Object.fromEntries(names.map((name) => [name, 60])), prerequisites: { jaeger: 100 } };
 const namesOf = (some: Case[]) => some.map(({ name }) => name);
 
-function rotate(options) {
-  const defaults = { changed: [], seed: 1, budgetSeconds: 180, durations, installed: [] };
+function rotate(options: Partial<Parameters<typeof selectRotation>[1]>) {
+  const defaults = { distances: new Map(), seed: 1, budgetSeconds: 180, durations, installed: [] };
   const { selected, omitted } = selectRotation(cases, { ...defaults, ...options });
   return { selected: namesOf(selected), omitted: namesOf(omitted) };
 }
@@ -48,15 +48,19 @@ describe('the rotation', () => {
     expect([...new Set(runs.flat())].sort()).toEqual(names);
   });
 
-  it.each([1, 2, 3, 4])('runs a changed case first, then one that covers a changed path (seed %i)', (seed) => {
-    expect(rotate({ seed, changed: ['libs/c/src/x.ts', 'h.ts'] }).selected.slice(0, 2)).toEqual(['h', 'c']);
+  it.each([1, 2, 3, 4])('runs the cases in the order of their distance from the change (seed %i)', (seed) => {
+    expect(rotate({ seed, distances: new Map(Object.entries({ 'a.ts': 2, 'c.ts': 1, 'h.ts': 0 })) }).selected).toEqual([
+      'h',
+      'c',
+      'a',
+    ]);
   });
 
   it('runs a case either in plaintext or secured, and leaves its other kinds alone', () => {
-    const onKind = (name: string, kind: string) => caseOf(`${name}@${kind}`, { file: `${name}.ts`, kind });
+    const onKind = (name: string, kind: Case['kind']) => caseOf(`${name}@${kind}`, { file: `${name}.ts`, kind });
     const listed = [caseOf('a'), onKind('a', 'secured'), onKind('a', 'milena-zookeeper'), onKind('b', 'secured')];
     const runs = Array.from({ length: 20 }, (_, seed) => {
-      const options = { changed: [], seed, budgetSeconds: Infinity, durations, installed: [] };
+      const options = { distances: new Map(), seed, budgetSeconds: Infinity, durations, installed: [] };
       return namesOf(selectRotation(listed, options).selected).sort().join(' ');
     });
     expect(new Set(runs)).toEqual(
@@ -65,7 +69,9 @@ describe('the rotation', () => {
   });
 
   it('reports the affected cases that do not fit, and no others', () => {
-    const { selected, omitted } = rotate({ changed: [...'abcd'].map((name) => `libs/${name}/x.ts`) });
+    const { selected, omitted } = rotate({
+      distances: new Map(names.map((name) => [`${name}.ts`, name < 'e' ? 1 : 2])),
+    });
     expect([omitted.length, [...selected, ...omitted].sort()]).toEqual([1, [...'abcd']]);
   });
 });

@@ -4,7 +4,8 @@ import type { Durations } from './durations.ts';
 import type { Case } from './find-cases.ts';
 
 /** The recorded duration of a case; its timeout if none is recorded yet. */
-export const expectedSeconds = ({ name, timeoutMs }, durations: Durations) => durations.cases[name] ?? timeoutMs / 1000;
+export const expectedSeconds = ({ name, timeoutMs }: Case, durations: Durations) =>
+  durations.cases[name] ?? timeoutMs / 1000;
 
 /**
  * The wall-clock time of these cases in one run, with the installation of the prerequisites that are not `installed`.
@@ -17,6 +18,9 @@ export function plannedSeconds(cases: Case[], durations: Durations, installed: s
   const installation = sum(missing.map((need) => durations.prerequisites[need] ?? 0));
   return installation + Math.max(lane('busy'), lane('quiet')) + lane('alone');
 }
+
+/** From this distance on, a change is below nearly every case. */
+const DISTANCE_MAX = 3;
 
 const hashOf = (seed: number, text: string) => createHash('sha256').update(`${seed} ${text}`).digest('hex');
 
@@ -32,31 +36,33 @@ function alternateSecurity(cases: Case[], seed: number) {
 }
 
 /**
- * Fills a time budget: first with cases whose own file changed, then with those that cover a changed path, then with
- * the others. `seed` shuffles each of these groups, so that successive commits run different cases, and
- * decides for each case whether it runs in plaintext or secured.
- * `omitted` are the cases that cover a changed path and do not fit.
+ * Fills a time budget with the cases that are closest to a change. `distances` are by file (distances-from-change.ts).
+ * `seed` shuffles the cases of one distance, so that successive commits run different cases, and decides for each case
+ * whether it runs in plaintext or secured. `omitted` are the cases that test the change directly and do not fit.
  */
 export function selectRotation(
   cases: Case[],
   {
-    changed,
+    distances,
     seed,
     budgetSeconds,
     durations,
     installed,
-  }: { changed: string[]; seed: number; budgetSeconds: number; durations: Durations; installed: string[] },
+  }: {
+    distances: ReadonlyMap<string, number>;
+    seed: number;
+    budgetSeconds: number;
+    durations: Durations;
+    installed: string[];
+  },
 ) {
-  const isAffected = ({ covers }) => covers.some((prefix) => changed.some((path) => path.startsWith(prefix)));
-  const rank = (each: Case) => {
-    const priority = changed.includes(each.file) ? 0 : isAffected(each) ? 1 : 2;
-    return `${priority}${hashOf(seed, each.name)}`;
-  };
+  const distanceOf = ({ file }: Case) => Math.min(distances.get(file) ?? Infinity, DISTANCE_MAX);
+  const rank = (each: Case) => `${distanceOf(each)}${hashOf(seed, each.name)}`;
   const selected: Case[] = [];
   const omitted: Case[] = [];
   for (const each of alternateSecurity(cases, seed).toSorted((left, right) => (rank(left) < rank(right) ? -1 : 1))) {
     if (plannedSeconds([...selected, each], durations, installed) <= budgetSeconds) selected.push(each);
-    else if (isAffected(each)) omitted.push(each);
+    else if (distanceOf(each) <= 1) omitted.push(each);
   }
   return { selected, omitted };
 }

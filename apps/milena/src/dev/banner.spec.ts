@@ -1,6 +1,7 @@
 import type { ProcessRole } from '@milena/model';
 import { banner } from './banner';
-import { readyLine, type DevProcess } from './ready-line';
+import type { DevProcess } from './dev-cluster';
+import { readyLine } from './ready-line';
 
 function processOf(role: ProcessRole, id: number, listeners: Readonly<Record<string, string>>): DevProcess {
   const node = { role, id, dir: '/data', configFile: '/data/x.properties', listeners };

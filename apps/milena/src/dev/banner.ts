@@ -3,7 +3,8 @@ import { DEMO_GROUPS, DEMO_TOPICS } from '../demo/demo-plan';
 import { MONITOR } from './dev-kinds';
 import { DEV_LINK } from './dev-options';
 import { devRemoteDirectory } from './dev-tiered-storage';
-import { addressesOf, type DevAddresses, type DevProcess } from './ready-line';
+import type { DevProcess } from './dev-cluster';
+import { addressesOf, type DevAddresses } from './ready-line';
 
 /** Maximum number of metrics URLs in the banner. The `--json` ready line lists all of them. */
 const MONITORS_SHOWN = 3;

@@ -1,7 +1,10 @@
 import type { ClientSecurity } from '@milena/cli-runtime/kafka';
 import type { DevNode } from './dev-node';
 import type { ReadinessProbe } from './readiness-probe';
-import type { DevProcess } from './ready-line';
+import type { ReadyProcess } from './ready-line';
+
+/** A service of a dev cluster, and the process that runs it. */
+export type DevProcess = DevNode & ReadyProcess;
 
 /** The services of a dev cluster, running in this process or in child processes. */
 export interface DevCluster {

@@ -2,11 +2,10 @@ import type { ChildProcess } from 'node:child_process';
 import { CommandFailure } from '@milena/cli-runtime';
 import { parseEndpoint, SERVICES } from '@milena/model';
 import { restartCommand } from './command-line';
-import type { DevCluster } from './dev-cluster';
+import type { DevCluster, DevProcess } from './dev-cluster';
 import { devKind, STOP_ORDER } from './dev-kinds';
 import type { DevNode } from './dev-node';
 import { createHealthProbe } from './readiness-probe';
-import type { DevProcess } from './ready-line';
 import { serviceArgv, spawnService, stopService } from './service-child';
 
 const HOUR_MS = 3_600_000;

@@ -1,0 +1,50 @@
+// The Nx executor of the targets that every project has. Nx passes it all tasks of a target that are not cached, and it
+// runs the tool once for all of them (decision 94). `npx nx` loads this file with the caller's Node, so it is JavaScript.
+const { spawnSync } = require('node:child_process');
+const { existsSync, mkdtempSync, readFileSync, rmSync } = require('node:fs');
+const { tmpdir } = require('node:os');
+const { join } = require('node:path');
+
+/** @typedef {import('nx/src/devkit-exports').ExecutorContext} Context */
+/** @typedef {{ project: string, paths?: string[] }} Task `paths` are what the tool checks; default: the project's root. */
+
+/**
+ * Runs tools/nx/run-batch.ts under the pinned Node, and returns for each task whether it passed.
+ * @param {string} target
+ * @param {Task[]} tasks
+ * @param {unknown} args The arguments for the tool, if any.
+ * @param {Context} context
+ */
+function runBatch(target, tasks, args, { root, projectsConfigurations: { projects } }) {
+  const pathsOf = tasks.map(({ project, paths }) => paths ?? [projects[project]?.root ?? project]);
+  const directory = mkdtempSync(join(tmpdir(), 'milena-nx-'));
+  const batch = JSON.stringify({ target, paths: [...new Set(pathsOf.flat())], args: args ?? [], directory });
+  const command = ['tools/runtime/exec.mjs', 'tools/nx/run-batch.ts', batch];
+  spawnSync(process.execPath, command, { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] });
+  const result = join(directory, 'passed.json');
+  /** @type {string[]} */
+  const passed = existsSync(result) ? JSON.parse(readFileSync(result, 'utf8')) : [];
+  rmSync(directory, { recursive: true });
+  return pathsOf.map((paths) => paths.every((path) => passed.includes(path)));
+}
+
+/** @type {import('nx/src/devkit-exports').TaskGraphExecutor<{ paths?: string[] }>} */
+exports.batch = async (graph, options, _overrides, context) => {
+  const tasks = Object.values(graph.tasks);
+  const passed = runBatch(
+    tasks[0]?.target.target ?? '',
+    tasks.map(({ id, target }) => ({ ...options[id], project: target.project })),
+    tasks[0]?.overrides.__overrides_unparsed__,
+    context,
+  );
+  return Object.fromEntries(tasks.map(({ id }, at) => [id, { success: passed[at] === true, terminalOutput: '' }]));
+};
+
+/**
+ * Runs one task, for `--batch=false`.
+ * @type {import('nx/src/devkit-exports').PromiseExecutor<{ paths?: string[], __unparsed__?: string[] }>}
+ */
+exports.single = async (options, context) => {
+  const task = { ...options, project: context.projectName ?? '' };
+  return { success: runBatch(context.targetName ?? '', [task], options.__unparsed__, context)[0] === true };
+};
