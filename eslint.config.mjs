@@ -260,7 +260,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['tools/**/*.{ts,cts,mjs,cjs}'],
+    files: ['tools/**/*.{ts,mjs,cjs}'],
     extends: [{ rules: recommendedCoreRules }, ...tseslint.configs.recommended, prettier],
     languageOptions: { parserOptions: { project: 'tools/tsconfig.json', tsconfigRootDir: import.meta.dirname } },
     rules: {
@@ -304,5 +304,5 @@ export default tseslint.config(
       'max-lines-per-function': 'off',
     },
   },
-  { files: ['tools/**/*.{cts,cjs}'], rules: { '@typescript-eslint/no-require-imports': 'off' } },
+  { files: ['tools/**/*.cjs'], rules: { '@typescript-eslint/no-require-imports': 'off' } },
 );

@@ -46,7 +46,7 @@ function importsOf(text: string) {
     /^(?:import|export)\s(?:[^;'"]*?\sfrom\s+)?['"]([^'"]+)['"]|\b(?:import|require)\(\s*'([^']+)'\s*\)/gm;
   return [...text.matchAll(statement)].map((match) => match[1] ?? match[2] ?? '');
 }
-const sources = tracked.filter((path) => /\.(tsx?|cts|mjs|cjs)$/.test(path) && !isGenerated(path));
+const sources = tracked.filter((path) => /\.(tsx?|mjs|cjs)$/.test(path) && !isGenerated(path));
 const libSources = sources.filter((path) => /^(libs|apps)\/.*\.tsx?$/.test(path));
 const packages = new Map(
   tracked

@@ -11,7 +11,7 @@ import type { SecurityDirectory } from '../../conformance/harness/secured/securi
 import { settings, startKafka, startMilena } from '../compare/peers.ts';
 import * as names from '../compare/tables.ts';
 import { openConnection, type Endpoint, type Connection } from './connection.ts';
-import { PROFILER_OPTION } from './profile.ts';
+import { profilerOption } from './profile.ts';
 import type { Workload } from './workloads.ts';
 
 const host = '127.0.0.1';
@@ -88,7 +88,7 @@ export async function startClusterFor(side: Side, { setup, brokers }: Workload, 
   const peer = await (side.command === undefined
     ? startKafka(brokers, set)
     : startMilena(brokers, set, {
-        command: side.command.toSpliced(1, 0, PROFILER_OPTION),
+        command: side.command.toSpliced(1, 0, profilerOption()),
         ...(setup === 'three machines' ? { roles: ['broker'] } : {}),
       }));
   const plainPort = Number(peer.bootstrap.split(',')[0]!.split(':')[1]);

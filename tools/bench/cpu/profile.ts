@@ -4,9 +4,10 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { Profiler } from 'node:inspector';
+import { preloadScript } from '../../conformance/harness/preload-script.ts';
 
 /** The option of Node with which a broker can be profiled. It costs nothing until then. */
-export const PROFILER_OPTION = `--require=${join(import.meta.dirname, 'profiler.cts')}`;
+export const profilerOption = () => `--require=${preloadScript(join(import.meta.dirname, 'profiler.ts'))}`;
 
 /** Returns the profile of a process during `work`, in the format of a .cpuprofile file. */
 export async function profileDuring(pid: number, work: () => Promise<unknown>): Promise<Profiler.Profile> {

@@ -14,12 +14,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 400_000;
-export const covers = [
-  'libs/server/gateway-server/src/health/',
-  'apps/milena/src/commands/cluster/',
-  'apps/milena/src/commands/broker/',
-  'libs/cli/cli-runtime/src/gateway/',
-];
 
 const cli = (...args: string[]) =>
   runCommand(process.execPath, [milena, ...args], { anyExit: true, timeoutMs: 60_000 });
@@ -30,7 +24,7 @@ function untilPrinted(gateway: string[], code: number, pattern: RegExp) {
   return until(`exit code ${code} with ${pattern}`, WITHIN_MS, async () => {
     last = await cli('cluster', 'health', ...gateway);
     return last.code === code && pattern.test(last.stdout);
-  }).catch((error) => Promise.reject(withDetails(error, JSON.stringify(last))));
+  }).catch((error: Error) => Promise.reject(withDetails(error, JSON.stringify(last))));
 }
 
 async function checkMinIsr(operated: OperatedCluster, gateway: string[]) {
@@ -67,7 +61,7 @@ async function checkCommand(operated: OperatedCluster) {
   const gateway = ['--admin-server', `127.0.0.1:1,${operated.adminServer}`];
   const watch = spawn(process.execPath, [milena, 'cluster', 'health', '--watch', ...gateway]);
   let watched = '';
-  for (const stream of [watch.stdout, watch.stderr]) stream.on('data', (chunk) => (watched += chunk));
+  for (const stream of [watch.stdout, watch.stderr]) stream.on('data', (chunk: Buffer) => (watched += chunk));
   try {
     await untilPrinted(gateway, 0, /^The cluster is healthy\.\n$/);
     await checkMinIsr(operated, gateway);

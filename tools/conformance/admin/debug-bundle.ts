@@ -1,10 +1,9 @@
 import { deepStrictEqual } from 'node:assert';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type { Node } from '@milena/proto/admin/node';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
-import type { CanaryKeys } from '../harness/canaries/canary-keys.cts';
+import { MARK } from '../harness/canaries/canary-keys.ts';
 import type { Json } from '../harness/clients/admin-messages.ts';
 import { milena, startCluster, type Cluster } from '../harness/cluster.ts';
 import { python } from '../harness/prerequisites.ts';
@@ -18,14 +17,7 @@ export const title =
 export const needs = ['python'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'apps/milena/src/commands/debug/',
-  'libs/cli/cli-runtime/src/gateway/',
-  'libs/process/service-process/src/node-diagnostics.ts',
-  'libs/adapter/telemetry/src/recent-warnings.ts',
-];
 
-const { MARK }: CanaryKeys = createRequire(import.meta.url)('../harness/canaries/canary-keys.cts');
 const PLANTED = 'planted-91c4';
 const cli = (args: readonly string[], options?: RunOptions) =>
   runCommand(process.execPath, [milena, ...args], { timeoutMs: 60_000, ...options });
@@ -123,7 +115,7 @@ async function checkSecuredNode() {
       60_000,
       async () => (await cli(['cluster', 'health', ...admin], { anyExit: true })).code === 0,
     );
-    deepStrictEqual((await collect(admin, [directory.admin['sasl.password'], MARK])).failed, []);
+    deepStrictEqual((await collect(admin, [directory.admin['sasl.password']!, MARK])).failed, []);
     const rejected = async (connection: readonly string[], message: RegExp, exitCode = 1) => {
       const { code, stderr } = await cli(['debug', 'bundle', directory.file('none'), ...connection], { anyExit: true });
       expect(code === exitCode && message.test(stderr), `exit code ${code}: ${stderr}`);

@@ -17,16 +17,6 @@ export const needs = ['kcat', 'python'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 900_000;
-export const covers = [
-  'libs/core/balancer/',
-  'libs/core/controller/src/balancing/',
-  'libs/server/controller-server/src/balancing/',
-  'libs/server/gateway-server/src/balancing/',
-  'apps/milena/src/commands/balancing/',
-  'apps/milena/src/commands/broker/',
-  'apps/milena/src/commands/cluster/balance.ts',
-  'apps/milena/src/commands/topic/set-replication-factor.ts',
-];
 
 const topic = 'orders';
 const partitions = 10;

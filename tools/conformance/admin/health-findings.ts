@@ -6,7 +6,6 @@ export const title = 'every health finding appears on a real cluster, and disapp
 export const needs = ['kcat', 'mount', 'failingDisk', 'zookeeperTools', 'seaweedfs'];
 export const tier = 'full';
 export const timeoutMs = 1_500_000;
-export const covers = ['libs/server/gateway-server/src/health/', 'tools/conformance/harness/health-findings/'];
 
 export async function run(note: Note, { startCluster }: CaseContext) {
   await checkTableIsComplete();

@@ -10,12 +10,7 @@ export const title = 'the admin API page has a grpcurl command for every method,
 export const needs = ['kcat', 'grpcurl'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;
-export const covers = [
-  'docs/operate/admin-api.md',
-  'proto/milena/admin/',
-  'libs/server/gateway-server/',
-  'tools/conformance/harness/admin-api-page/',
-];
+export const covers = ['docs/operate/admin-api.md', 'proto/milena/admin/', 'tools/conformance/harness/admin-api-page/'];
 
 /** Returns every method of the admin API that reflection lists, as `Service/Method`. */
 async function reflectedMethods(address: string) {
@@ -40,7 +35,7 @@ export async function run(note: Note) {
     await createExamples(cluster);
     const problems: string[] = [];
     for (const section of sections)
-      await runSection(cluster, section).catch((error) => problems.push(`${section.title}: ${error.message}`));
+      await runSection(cluster, section).catch((error: Error) => problems.push(`${section.title}: ${error.message}`));
     const commands = sections.flatMap((section) => section.commands);
     const reflected = await reflectedMethods(cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC'));
     const methods = reflected.filter((method) => isSelected(method.split('/')[0]!));

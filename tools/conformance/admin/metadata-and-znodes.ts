@@ -9,14 +9,6 @@ export const title =
 export const needs = ['python'];
 export const tier = 'full';
 export const timeoutMs = 400_000;
-export const covers = [
-  'libs/server/metadata-history/',
-  'libs/server/gateway-server/src/metadata/',
-  'libs/server/gateway-server/src/znodes/',
-  'libs/server/raft-driver/src/peers/serve-history.ts',
-  'apps/milena/src/commands/znode/',
-  'apps/milena/src/commands/metadata/',
-];
 
 const withinMs = 90_000;
 const same = (what: string, actual: unknown, expected: unknown) =>
@@ -74,7 +66,7 @@ async function checkZnodes({ json, text }: CommandLine, clients: readonly KazooS
 async function checkFollow(cluster: Cluster, { gateway }: CommandLine, client: KazooSession) {
   const tail = spawn(process.execPath, [milena, 'metadata', 'tail', '-f', ...gateway]);
   let printed = '';
-  for (const stream of [tail.stdout, tail.stderr]) stream.on('data', (chunk) => (printed += chunk));
+  for (const stream of [tail.stdout, tail.stderr]) stream.on('data', (chunk: Buffer) => (printed += chunk));
   try {
     await until('tail to print the last records', withinMs, () => printed !== '');
     await cluster.kill9('controller', await cluster.activeController());

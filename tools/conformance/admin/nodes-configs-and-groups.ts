@@ -11,13 +11,6 @@ export const title = 'the gateway reaches nodes of every role, and manages confi
 export const needs = ['kcat', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 400_000;
-export const covers = [
-  'libs/server/node-service/',
-  'libs/server/gateway-server/',
-  'libs/server/broker-server/src/admin/',
-  'libs/server/kafka-apis/src/configs/broker-loggers.ts',
-  'apps/milena/src/commands/',
-];
 
 const same = (actual: unknown, expected: unknown, what: string) =>
   expect(JSON.stringify(actual) === JSON.stringify(expected), `${what}: ${JSON.stringify(actual)}`);

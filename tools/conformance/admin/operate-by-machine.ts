@@ -13,13 +13,6 @@ export const title = 'the restart check, a rolling restart, maintenance mode and
 export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 480_000;
-export const covers = [
-  'apps/milena/src/commands/broker/',
-  'apps/milena/src/commands/cluster/rolling-restart/',
-  'libs/core/controller/src/balancing/',
-  'libs/process/broker-process/src/supervisor/',
-  'libs/server/controller-client/src/run-restart-check.ts',
-];
 
 const withinMs = 120_000;
 /** The services by node id. Machines a and b have a supervisor, and machine c has two separate brokers. */
@@ -124,7 +117,7 @@ async function rollingRestart(cluster: Cluster, options: readonly string[], serv
   let output = '';
   const start = (more: readonly string[]) => {
     const child = spawn(process.execPath, [...argv, ...more], { stdio: ['ignore', 'ignore', 'pipe'] });
-    child.stderr.on('data', (chunk) => (output += chunk));
+    child.stderr.on('data', (chunk: Buffer) => (output += chunk));
     return child;
   };
   let cli = start([]);

@@ -13,7 +13,6 @@ export const title =
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['libs/core/controller/src/partitions/', 'libs/server/replica-manager/src/replication/'];
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 
 const topic = 'moving';
@@ -157,7 +156,7 @@ async function features(cluster: Cluster) {
   expect((await level()) === '0', `after disabling, the finalized level of ${feature} is ${await level()}`);
   await tool('upgrade', '--feature', `${feature}=1`);
   expect((await level()) === '1', `after upgrading, the finalized level of ${feature} is ${await level()}`);
-  const rejected = await tool('upgrade', '--feature', 'metadata.version=999').catch((error) => error.message);
+  const rejected = await tool('upgrade', '--feature', 'metadata.version=999').catch((error: Error) => error.message);
   expect(
     /Could not upgrade metadata.version|cannot|not.*support/i.test(rejected),
     `an unknown level printed:\n${rejected}`,

@@ -15,15 +15,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured', 'milena-zookeeper'];
 export const tier = 'rotation';
 export const timeoutMs = 400_000;
-export const covers = [
-  'libs/core/balancer/',
-  'libs/core/controller/src/partitions/needed-for-machines.ts',
-  'libs/core/controller/src/topics/placement-brokers.ts',
-  'libs/core/controller/src/topics/replica-placement.ts',
-  'libs/core/zookeeper/src/bodies/broker-body.ts',
-  'libs/server/gateway-server/src/health/machine-findings.ts',
-  'apps/milena/src/commands/broker/broker-commands.ts',
-];
 
 const BOUND_MS = 120_000;
 /** The machine of each broker, by id. All brokers start on the first one. */

@@ -10,7 +10,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = ['libs/core/controller/src/partitions/', 'libs/core/controller/src/topics/'];
 
 const topic = 'moving';
 const records = 1_000;

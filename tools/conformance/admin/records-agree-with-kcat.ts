@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { isDeepStrictEqual } from 'node:util';
 import type { Record as RecordMessage } from '@milena/proto/admin/record';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { adminCallers, adminPackage, grpcurlSecurity } from '../harness/clients/admin-callers.ts';
+import { adminCallers, adminPackage, grpcurlSecurity, type AdminError } from '../harness/clients/admin-callers.ts';
 import type { AdminRequest, AdminCall, SparseJson } from '../harness/clients/admin-messages.ts';
 import { metadataOf, produceLines } from '../harness/clients/kcat.ts';
 import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
@@ -14,12 +14,6 @@ export const needs = ['kcat', 'grpcurl'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'libs/server/gateway-server/src/records/',
-  'libs/server/gateway-server/src/streams/',
-  'libs/server/broker-server/src/admin/broker-record-service.ts',
-  'apps/milena/src/commands/topic/',
-];
 
 const topic = 'orders';
 const parent = `topics/${topic}`;
@@ -181,10 +175,11 @@ async function checkDeletion(context: Context) {
     ['ProduceRecords', { records: [{ key: 'k' }] }],
     ['DeleteRecords', { all: true }],
   ] as const) {
-    const outcome: { details?: string } = await context
-      .call(`RecordService/${method}`, { ...internal, ...request })
-      .catch((error) => error);
-    expect(outcome.details?.includes('internal topic'), `${method} on an internal topic: ${outcome.details}`);
+    const details = await context.call(`RecordService/${method}`, { ...internal, ...request }).then(
+      () => undefined,
+      (error: AdminError) => error.details,
+    );
+    expect(details?.includes('internal topic'), `${method} on an internal topic: ${details}`);
   }
 }
 
@@ -199,8 +194,8 @@ async function tailThroughFailover(context: Context) {
   ];
   const tail = spawn(grpcurl(), args, { stdio: ['ignore', 'pipe', 'pipe'] });
   const output = { stdout: '', stderr: '' };
-  tail.stdout.on('data', (chunk) => (output.stdout += chunk));
-  tail.stderr.on('data', (chunk) => (output.stderr += chunk));
+  tail.stdout.on('data', (chunk: Buffer) => (output.stdout += chunk));
+  tail.stderr.on('data', (chunk: Buffer) => (output.stderr += chunk));
   const values = () => [...output.stdout.matchAll(/"value": "tail-(\d+)"/g)].map(([, index]) => Number(index));
   const produce = (first: number) =>
     produceLines(

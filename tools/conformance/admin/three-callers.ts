@@ -12,14 +12,7 @@ export const title =
 export const needs = ['kcat', 'python', 'grpcurl'];
 export const tier = 'rotation';
 export const timeoutMs = 420_000;
-export const covers = [
-  'libs/server/gateway-server/',
-  'libs/server/admin-api/',
-  'libs/server/gateway-server/src/requests/',
-  'proto/milena/admin/',
-  'libs/process/gateway-process/',
-  'libs/server/broker-server/src/admin/',
-];
+export const covers = ['proto/milena/admin/'];
 
 const visibleWithinMs = 1_000;
 const timestamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/;
@@ -78,7 +71,9 @@ async function clusterAndQuorum(call: AdminCall, cluster: Cluster) {
   const { health } = await call('ClusterService/GetClusterHealth', {});
   expect(health!.status === 'STATUS_HEALTHY', `GetClusterHealth: ${JSON.stringify(health)}`);
   const features = await allPages(call, 'ClusterService/ListFeatures', {}, (page) => page.features);
-  const finalized = Object.fromEntries(features.map(({ name, finalizedLevel }) => [name, finalizedLevel ?? 0]));
+  const finalized = Object.fromEntries(
+    features.map(({ name, finalizedLevel }) => [name!, finalizedLevel ?? 0] as const),
+  );
   for (const [name, level] of Object.entries(described!.features))
     expect(
       finalized[name.replace(/^features\//, '')] ?? finalized[`features/${name}`] === level,
@@ -292,7 +287,7 @@ async function groups(call: AdminCall, cluster: Cluster, topic: string, group: s
   const member = startMember('kcat', { bootstrap: cluster.bootstrap, topic, group });
   try {
     const offsets = await until(`${group} to commit everything`, 30_000, async () => {
-      const response = await call('GroupService/ListGroupOffsets', { parent: name }).catch((error) => {
+      const response = await call('GroupService/ListGroupOffsets', { parent: name }).catch((error: AdminError) => {
         if (error.code === 'NOT_FOUND' || error.code === 'UNAVAILABLE') return { offsets: undefined };
         throw error;
       });

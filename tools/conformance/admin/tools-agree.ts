@@ -11,7 +11,6 @@ export const title =
 export const needs = ['kcat', 'grpcurl', 'zookeeperTools'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = ['libs/server/gateway-server/', 'apps/milena/src/commands/', 'libs/core/zookeeper/'];
 export const isQuiet = true;
 
 const settleWithinMs = 30_000;
@@ -110,7 +109,7 @@ async function agree(cluster: Cluster, cli: ZkCliSession, settled: (seen: string
     };
     const texts = new Set(Object.values(views).map((each) => each.join('\n')));
     return texts.size === 1 && settled(views.kcat!) ? true : undefined;
-  }).catch((error) => {
+  }).catch((error: Error) => {
     const lines = Object.entries(views).map(([name, each]) => {
       const differs = each.filter((text, index) => text !== views.kcat![index]);
       return `${name}: ${(name === 'kcat' ? each : differs).slice(0, 8).join('; ')}`;

@@ -6,6 +6,6 @@ export const title =
 export const needs = ['kcat', 'python', 'kafkaTools', 'kafka3'];
 export const tier = 'full';
 export const timeoutMs = 600_000;
-export const covers = ['libs/cli/adopt-commands/', 'docs/migrate/from-apache-kafka.md'];
+export const covers = ['docs/migrate/from-apache-kafka.md'];
 
 export const run = (note: Note) => adoptAndUndo('zookeeper', note);

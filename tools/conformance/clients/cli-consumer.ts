@@ -13,7 +13,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['libs/server/kafka-client/', 'apps/milena/src/commands/records/'];
 
 /** Every order of three brokers, so that the two partitions of a dead leader move to different brokers. */
 const assignments = ['123', '132', '213', '231', '312', '321'].map((ids) => [...ids].map(Number));
@@ -47,8 +46,8 @@ async function createTopic(cluster: Cluster, topic: string, replicaLists: readon
 function startConsumer(name: string, args: readonly string[]) {
   const child = spawn(process.execPath, [milena, 'consume', ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
   const consumer = { name, child, stdout: '', stderr: '', isClosed: false };
-  child.stdout.on('data', (chunk) => (consumer.stdout += chunk));
-  child.stderr.on('data', (chunk) => (consumer.stderr += chunk));
+  child.stdout.on('data', (chunk: Buffer) => (consumer.stdout += chunk));
+  child.stderr.on('data', (chunk: Buffer) => (consumer.stderr += chunk));
   child.once('close', () => (consumer.isClosed = true));
   return consumer;
 }

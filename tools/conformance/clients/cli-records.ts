@@ -7,7 +7,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = ['libs/server/kafka-client/', 'apps/milena/src/commands/records/'];
 
 export async function run(_note: Note, { startCluster }: CaseContext) {
   const set = ['group.initial.rebalance.delay.ms=0', `connections.max.reauth.ms=${SASL_SESSION_MS}`];

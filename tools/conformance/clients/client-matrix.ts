@@ -14,11 +14,7 @@ export const needs = ['kcat', 'python', 'kafkaTools', 'goClients'];
 export const clusterKinds = ['secured', 'quorum'];
 export const tier = 'core';
 export const timeoutMs = 360_000;
-export const covers = [
-  'libs/server/kafka-apis/src/',
-  'tools/conformance/harness/client-matrix/',
-  'docs/get-started/clients.md',
-];
+export const covers = ['tools/conformance/harness/client-matrix/', 'docs/get-started/clients.md'];
 
 const backWithinMs = 60_000;
 const times = ['session.timeout.ms=10000', 'heartbeat.interval.ms=1000'];

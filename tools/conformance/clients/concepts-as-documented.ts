@@ -4,7 +4,6 @@ export const title = 'the commands of the pages on concepts run as written, and 
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 200_000;
-export const covers = ['docs/concepts/', 'tools/conformance/harness/dev-cluster-pages.ts'];
 
 export async function run() {
   const pages = ['topics-and-partitions', 'delivery-guarantees', 'consumer-groups'];

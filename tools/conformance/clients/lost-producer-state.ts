@@ -11,11 +11,6 @@ export const needs = ['python', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = [
-  'libs/core/metadata/src/deleted-topics.ts',
-  'libs/core/replication/src/producer-state.ts',
-  'libs/server/replica-manager/src/partition/new-producers.ts',
-];
 
 const client = (name: string) => join(import.meta.dirname, '../harness/clients', name);
 

@@ -11,7 +11,6 @@ export const title =
 export const needs = ['chromium'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = ['apps/console/src/', 'libs/process/gateway-process/src/console/'];
 
 const PASSWORD = 'a password of alice';
 

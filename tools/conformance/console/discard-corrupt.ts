@@ -14,7 +14,6 @@ export const needs = ['chromium', 'kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['apps/console/src/pages/overview/', 'apps/console/src/help/'];
 
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 1 });

@@ -14,7 +14,6 @@ export const needs = ['chromium', 'kcat'];
 export const clusterKinds = ['secured'];
 export const tier = 'core';
 export const timeoutMs = 240_000;
-export const covers = ['apps/console/', 'libs/process/gateway-process/src/console/'];
 
 /** More than the 500 records of the timeline. */
 const WIDE_PARTITIONS = 510;

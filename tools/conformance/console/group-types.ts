@@ -16,7 +16,6 @@ export const needs = ['chromium', 'kcat', 'kafkaTools', 'kafkaStreams'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 400_000;
-export const covers = ['apps/console/src/pages/groups/'];
 
 /** The Kafka Streams application derives the names of its topics from its id, which is also its group id. */
 const APPLICATION = 'streams';

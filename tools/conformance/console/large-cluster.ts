@@ -17,7 +17,6 @@ export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 1_200_000;
 export const isAlone = true;
-export const covers = ['apps/console/src/'];
 
 const TOPICS = 10_000;
 const PARTITIONS_PER_TOPIC = 10;

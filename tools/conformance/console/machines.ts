@@ -10,7 +10,6 @@ export const needs = ['chromium'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['apps/console/src/pages/brokers/'];
 
 const MACHINES = { 1: 'host-a', 2: 'host-a', 3: 'host-b', 4: 'host-c' };
 

@@ -11,7 +11,6 @@ export const title =
 export const needs = ['chromium', 'kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['apps/console/src/pages/mirrors/'];
 
 export async function run(_note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 1, set: ['mirror.sync.interval.ms=500'] });

@@ -7,6 +7,6 @@ export const title =
 export const needs = ['chromium', 'kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 900_000;
-export const covers = ['apps/console/', 'tools/build/console.ts', 'tools/conformance/harness/console/'];
+export const covers = ['tools/build/console.ts', 'tools/conformance/harness/console/'];
 
 export const run = (note: Note) => withConsoleCluster({}, (cluster) => runScenarios(cluster, note));

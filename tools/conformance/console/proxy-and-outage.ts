@@ -14,7 +14,6 @@ export const title = 'the web console works below a path prefix, on a read-only 
 export const needs = ['chromium'];
 export const tier = 'rotation';
 export const timeoutMs = 400_000;
-export const covers = ['apps/console/src/', 'libs/process/gateway-process/src/console/'];
 
 const PREFIX = '/tools/kafka/';
 /** The first page may load this many bytes, compressed. */

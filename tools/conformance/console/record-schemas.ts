@@ -12,7 +12,6 @@ export const needs = ['chromium'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['apps/console/src/pages/topics/records/', 'apps/console/src/ui/bytes-view.tsx'];
 
 const SCHEMAS = join(import.meta.dirname, '..', 'harness', 'serializers', 'schemas');
 const LONG = '9223372036854775807';

@@ -13,7 +13,6 @@ export const needs = ['chromium', 'kcat', 'seaweedfs'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = ['apps/console/src/pages/topics/', 'apps/console/src/pages/brokers/'];
 
 export async function run(_note: Note, { startCluster }: CaseContext) {
   const store = await startS3Store();

@@ -17,7 +17,6 @@ export const title =
 export const needs = ['kcat'];
 export const tier = 'full';
 export const timeoutMs = 600_000;
-export const covers = ['libs/process/service-process/', 'libs/core/raft/src/voters/'];
 
 const CONTROLLERS = [101, 102, 103];
 const BROKERS = [1, 2, 3];

@@ -9,7 +9,6 @@ export const title = 'the CLI finds its cluster in a profile, and describes and 
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/cli/cli-runtime/src/connection/', 'apps/milena/src/commands/quorum/'];
 
 /** The part of a quorum description that does not change with time. */
 const membership = ({ clusterId, voters }: QuorumDescription) => ({

@@ -10,7 +10,7 @@ export const title =
 export const needs = ['script'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/adapter/telemetry/', 'libs/process/service-process/', 'tools/build/'];
+export const covers = ['tools/build/'];
 
 /** Runs broker 1 on a terminal of its own, closes the terminal, and checks that the broker still serves and stops. */
 async function runOnTerminal(cluster: Cluster, format: string) {

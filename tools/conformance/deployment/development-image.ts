@@ -9,7 +9,7 @@ export const needs = ['docker', 'baseImage', 'kcat'];
 export const tier = 'full';
 export const timeoutMs = 900_000;
 export const isAlone = true;
-export const covers = ['docker/Dockerfile', 'docker/dev/', 'apps/milena/src/container/'];
+export const covers = ['docker/Dockerfile', 'docker/dev/'];
 
 const SLOW = { timeoutMs: 120_000 };
 const saslOf = (mechanism: string, password = 'alice-secret') => [

@@ -13,11 +13,8 @@ export const timeoutMs = 300_000;
 export const covers = [
   'docs/get-started/quickstart.md',
   'docs/operate/production-deployment.md',
-  'tools/conformance/harness/dev-cluster-pages.ts',
   'docker/systemd/install.sh',
   'tools/start/',
-  'apps/milena/',
-  'libs/process/service-process/src/security/',
 ];
 
 /** Shorter than the timeout of the case, so that a script that hangs is reported with its output. */

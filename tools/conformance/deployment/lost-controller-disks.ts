@@ -19,7 +19,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['libs/process/service-process/src/auto-format/'];
 
 /** Longer than the time for which empty controllers listen for the nodes of an existing cluster. */
 const FOUNDING_MS = 8_000;

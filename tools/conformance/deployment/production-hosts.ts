@@ -43,8 +43,6 @@ export const covers = [
   'docs/operate/production-deployment.md',
   'docs/operate/rolling-upgrade.md',
   'docker/systemd/',
-  'apps/milena/src/commands/cluster/',
-  'apps/milena/src/commands/quorum/',
   'tools/release/',
 ];
 

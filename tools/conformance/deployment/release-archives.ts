@@ -30,7 +30,7 @@ export const title =
 export const needs = ['kcat', 'olderNodes'];
 export const tier = 'rotation';
 export const timeoutMs = 900_000;
-export const covers = ['tools/release/', 'tools/build/', 'libs/process/service-process/', 'package-lock.json'];
+export const covers = ['tools/release/', 'tools/build/', 'package-lock.json'];
 
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 const RECORDS_PER_CODEC = 100;

@@ -23,16 +23,6 @@ export const title =
 export const needs = ['kcat'];
 export const tier = 'full';
 export const timeoutMs = 600_000;
-export const covers = [
-  'libs/core/controller/src/balancing/',
-  'libs/server/broker-server/src/restart-checker.ts',
-  'libs/server/controller-client/src/observe-quorum.ts',
-  'libs/server/controller-client/src/run-restart-check.ts',
-  'libs/process/service-process/src/in-sync-latch.ts',
-  'libs/process/controller-process/src/quorum-checks.ts',
-  'libs/adapter/telemetry/src/restart-check-page.ts',
-  'apps/milena/src/commands/broker/restart-check.ts',
-];
 
 const withinMs = 60_000;
 

@@ -16,12 +16,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'libs/server/controller-server/',
-  'libs/server/broker-lifecycle/src/',
-  'libs/server/metadata-follower/',
-  'libs/server/broker-server/',
-];
 
 /** A controlled shutdown hands over its work, so no write waits for a session or a request to time out. */
 const responseWithinMs = 5_000;

@@ -16,7 +16,7 @@ export const title =
 export const needs = ['kcat', 'python'];
 export const tier = 'full';
 export const timeoutMs = 1_800_000;
-export const covers = ['proto/', 'tools/release/', 'libs/core/cluster-protocol/'];
+export const covers = ['proto/', 'tools/release/'];
 
 /** The case fails if this revision cannot build archives: an upgrade that was not tested must not look like a pass. */
 const PREVIOUS = process.env.MILENA_UPGRADE_FROM ?? 'HEAD~1';

@@ -15,7 +15,7 @@ export const title =
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/process/', 'libs/adapter/config/', 'tools/build/'];
+export const covers = ['tools/build/'];
 
 const aloneForMs = 5_000;
 const stopWithinMs = 10_000;

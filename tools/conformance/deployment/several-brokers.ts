@@ -23,13 +23,6 @@ export const needs = ['kcat', 'metricsLinter'];
 export const clusterKinds = ['secured', 'quorum'];
 export const tier = 'rotation';
 export const timeoutMs = 400_000;
-export const covers = [
-  'libs/process/broker-process/src/supervisor/',
-  'libs/process/service-process/src/run-supervisor.ts',
-  'libs/adapter/config/src/machine-brokers.ts',
-  'libs/adapter/telemetry/src/merge-node-metrics.ts',
-  'libs/adapter/telemetry/src/supervisor-telemetry.ts',
-];
 
 const withinMs = 90_000;
 const topic = 'orders';

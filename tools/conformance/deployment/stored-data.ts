@@ -18,20 +18,7 @@ export const title =
 export const needs = ['kcat', 'rawClient'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;
-export const covers = [
-  'proto/milena/metadata/',
-  'libs/core/group-metadata/',
-  'libs/core/metadata/src/records/',
-  'libs/core/schemas/src/records/',
-  'libs/core/share-partitions/',
-  'libs/core/transactions/',
-  'libs/engine/log-store/',
-  'libs/engine/remote-log/src/format/',
-  'libs/server/cluster-backup/src/format/',
-  'libs/server/coordinator-runtime/',
-  'libs/server/raft-driver/',
-  'tools/conformance/harness/stored-data/',
-];
+export const covers = ['proto/milena/metadata/', 'tools/conformance/harness/stored-data/'];
 
 const READ_MS = WRITTEN_MS + 3_600_000;
 

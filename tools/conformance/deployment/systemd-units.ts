@@ -17,7 +17,7 @@ export const title = 'the systemd units pass systemd-analyze, and allow the syst
 export const needs = ['systemd', 'strace', 'kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['docker/systemd/', 'libs/adapter/platform-node/', 'libs/process/broker-process/src/supervisor/'];
+export const covers = ['docker/systemd/'];
 
 /** The roles of `milena dev`, by service, in the order in which they stop. */
 const ROLES: Record<string, ProcessRole> = {

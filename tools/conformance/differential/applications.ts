@@ -29,12 +29,7 @@ export const title =
 export const needs = ['kcat', 'kafkaTools', 'python', 'kafkaGo'];
 export const tier = 'rotation';
 export const timeoutMs = 900_000;
-export const covers = [
-  'libs/server/kafka-apis/src/topics/',
-  'libs/server/kafka-apis/src/groups/find-coordinator.ts',
-  'tools/conformance/harness/differential/applications/',
-  'tools/conformance/harness/kafka-go/',
-];
+export const covers = ['tools/conformance/harness/differential/applications/', 'tools/conformance/harness/kafka-go/'];
 
 const here = (file: string) => join(import.meta.dirname, '..', 'harness', 'differential', 'applications', file);
 const applications = () => [

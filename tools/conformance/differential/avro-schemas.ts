@@ -13,7 +13,6 @@ export const title =
 export const needs = ['avro'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/adapter/schema-formats/src/avro/', 'libs/core/schemas/src/compatibility/avro/'];
 
 /** Enough for 10,000 pairs in which both schemas are valid. */
 const PAIRS = 12_000;

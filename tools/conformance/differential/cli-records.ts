@@ -11,7 +11,6 @@ export const title = "Milena's Kafka client passes the checks of clients/cli-rec
 export const needs = ['kcat', 'kafkaTools', 'kafka2', 'zookeeperTools'];
 export const tier = 'rotation';
 export const timeoutMs = 400_000;
-export const covers = ['libs/server/kafka-client/'];
 
 const modules = 'org.apache.kafka.common.security';
 const set = {

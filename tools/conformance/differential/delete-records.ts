@@ -17,11 +17,6 @@ export const title =
 export const needs = ['kcat', 'kafkaTools', 'rawClient'];
 export const tier = 'rotation';
 export const timeoutMs = 400_000;
-export const covers = [
-  'libs/engine/log-store/src/rebuild-producers.ts',
-  'libs/server/replica-manager/src/partition/',
-  'libs/server/kafka-apis/src/records/',
-];
 
 const topic = 'trimmed';
 const boundMs = 90_000;

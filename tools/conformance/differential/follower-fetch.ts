@@ -11,7 +11,6 @@ export const title = 'leaders and followers of Apache Kafka and Milena respond a
 export const needs = ['kcat', 'kafkaTools', 'rawClient'];
 export const tier = 'rotation';
 export const timeoutMs = 400_000;
-export const covers = ['libs/server/replica-manager/src/fetch/', 'libs/server/kafka-apis/src/records/fetch.ts'];
 
 const topic = 'nearby';
 const boundMs = 90_000;

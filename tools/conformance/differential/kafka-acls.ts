@@ -10,11 +10,7 @@ export const title =
 export const needs = ['kcat', 'kafkaTools', 'rawClient'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'libs/core/security/',
-  'libs/server/kafka-apis/src/permissions/',
-  'tools/conformance/harness/differential/kafka-acls/',
-];
+export const covers = ['tools/conformance/harness/differential/kafka-acls/'];
 
 const guardedAt = (address: string) => (properties: Record<string, string>) => ({
   ...withListener(properties, { name: 'USERS', protocol: 'SASL_PLAINTEXT', address }),

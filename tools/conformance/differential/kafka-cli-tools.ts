@@ -9,7 +9,7 @@ export const title =
 export const needs = ['kcat', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['libs/server/kafka-apis/src/', 'tools/conformance/harness/differential/kafka-cli-tools/'];
+export const covers = ['tools/conformance/harness/differential/kafka-cli-tools/'];
 
 const set = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.replication.factor': '1' };
 

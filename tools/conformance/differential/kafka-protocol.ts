@@ -9,11 +9,7 @@ export const title =
 export const needs = ['kcat', 'kafkaTools', 'rawClient'];
 export const tier = 'core';
 export const timeoutMs = 180_000;
-export const covers = [
-  'libs/server/kafka-apis/src/',
-  'libs/format/kafka-protocol/',
-  'tools/conformance/harness/differential/kafka-protocol/',
-];
+export const covers = ['tools/conformance/harness/differential/kafka-protocol/'];
 
 const set = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.replication.factor': '1' };
 

@@ -14,7 +14,6 @@ export const title = 'Milena takes over the topic that Karapace wrote, and Karap
 export const needs = ['karapace'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = ['libs/core/schemas/src/records/', 'libs/core/schemas/src/state/'];
 
 const TOPIC = 'karapace-schemas';
 

@@ -9,12 +9,7 @@ export const title =
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 90_000;
-export const covers = [
-  'libs/adapter/schema-formats/',
-  'libs/core/schemas/',
-  'libs/server/schema-registry-server/',
-  'tools/conformance/harness/differential/karapace/',
-];
+export const covers = ['tools/conformance/harness/differential/karapace/'];
 
 export async function run(note: Note) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, registries: 1 });

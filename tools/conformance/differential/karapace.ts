@@ -12,7 +12,7 @@ export const title = "Karapace and Milena's schema registry respond alike, excep
 export const needs = ['karapace'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = ['tools/conformance/harness/differential/karapace/', 'tools/conformance/harness/karapace.ts'];
+export const covers = ['tools/conformance/harness/differential/karapace/'];
 
 export async function run(note: Note) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, registries: 1 });

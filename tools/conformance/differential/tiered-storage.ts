@@ -22,13 +22,7 @@ export const title = 'Apache Kafka and Milena respond alike about tiered topics,
 export const needs = ['kcat', 'kafkaTiering', 'rawClient'];
 export const tier = 'rotation';
 export const timeoutMs = 400_000;
-export const covers = [
-  'libs/core/controller/src/remote-log/',
-  'libs/engine/remote-log/',
-  'libs/server/remote-log-manager/',
-  'libs/server/kafka-apis/src/records/',
-  'tools/conformance/harness/differential/tiered-storage/',
-];
+export const covers = ['tools/conformance/harness/differential/tiered-storage/'];
 
 const TIERING = {
   'remote.log.storage.system.enable': 'true',

@@ -8,12 +8,7 @@ export const title = 'Apache ZooKeeper and Milena respond alike to the same pack
 export const needs = ['zookeeperTools'];
 export const tier = 'core';
 export const timeoutMs = 120_000;
-export const covers = [
-  'libs/core/zookeeper/',
-  'libs/server/zookeeper-server/',
-  'libs/adapter/zookeeper-sockets/',
-  'tools/conformance/harness/differential/zookeeper-protocol/',
-];
+export const covers = ['tools/conformance/harness/differential/zookeeper-protocol/'];
 
 /** Enables ZooKeeper's optional features, and checks containers often so that the case does not wait long. */
 const javaOptions = [

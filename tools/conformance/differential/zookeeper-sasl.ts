@@ -14,7 +14,6 @@ export const title = 'SASL authentication on the ZooKeeper port, optional and re
 export const needs = ['zookeeperTools'];
 export const tier = 'core';
 export const timeoutMs = 240_000;
-export const covers = ['libs/core/security/', 'libs/adapter/zookeeper-sockets/'];
 export const isQuiet = true;
 
 const module = 'org.apache.zookeeper.server.auth.DigestLoginModule required';

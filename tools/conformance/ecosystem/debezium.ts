@@ -13,11 +13,7 @@ export const needs = ['kcat', 'debezium'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 600_000;
-export const covers = [
-  'libs/server/transaction-coordinator/src/',
-  'libs/core/groups/src/classic-groups/',
-  'docs/get-started/applications.md',
-];
+export const covers = ['docs/get-started/applications.md'];
 
 const PAGE = 'get-started/applications.md';
 const CONNECTOR = '/connectors/shop';

@@ -10,7 +10,6 @@ export const needs = ['kcat', 'flink'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 600_000;
-export const covers = ['libs/core/transactions/src/', 'libs/server/transaction-coordinator/src/'];
 
 const linesPerRound = 5_000;
 const copiedWithinMs = 90_000;

@@ -14,11 +14,6 @@ export const needs = ['kcat', 'connect'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 600_000;
-export const covers = [
-  'libs/core/groups/src/classic-groups/',
-  'libs/core/transactions/src/',
-  'libs/server/transaction-coordinator/src/',
-];
 
 const topic = 'lines';
 const linesPerRound = 500;

@@ -9,7 +9,6 @@ export const title =
 export const needs = ['kcat', 'kafka3'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = ['libs/server/zookeeper-server/', 'libs/core/zookeeper/src/projection/'];
 
 const KEY = 'zookeeper.kafka.chroot';
 const WITHIN_MS = 60_000;

@@ -11,13 +11,6 @@ export const needs = ['kcat', 'kafkaStreams', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 420_000;
-export const covers = [
-  'libs/core/groups/src/streams-groups/',
-  'libs/core/group-metadata/src/streams-groups/',
-  'libs/core/transactions/src/',
-  'libs/server/transaction-coordinator/src/',
-  'libs/server/group-coordinator/',
-];
 
 const partitions = 2;
 const linesPerRound = 300;

@@ -27,11 +27,7 @@ export const needs = ['kcat', 'kafkaTools', 'mirrorMaker'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 600_000;
-export const covers = [
-  'libs/server/kafka-apis/src/groups/',
-  'libs/core/groups/src/classic-groups/',
-  'docs/get-started/applications.md',
-];
+export const covers = ['docs/get-started/applications.md'];
 
 const PAGE = 'get-started/applications.md';
 const TOPIC = 'orders';

@@ -20,11 +20,7 @@ export const needs = ['patroni'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 420_000;
-export const covers = [
-  'libs/server/zookeeper-server/',
-  'libs/server/controller-server/src/znodes/',
-  'docs/get-started/applications.md',
-];
+export const covers = ['docs/get-started/applications.md'];
 
 const PAGE = 'get-started/applications.md';
 const WITHIN_MS = 120_000;

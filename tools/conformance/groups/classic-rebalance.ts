@@ -3,7 +3,6 @@ import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
 import { watchCommitted } from '../harness/clients/committed-offsets.ts';
 import {
-  type memberClients,
   shared,
   startMember,
   type MemberClient,
@@ -21,19 +20,12 @@ export const title =
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 540_000;
-export const covers = [
-  'libs/core/groups/src/classic-groups/',
-  'libs/core/groups/src/offsets/',
-  'libs/server/coordinator-runtime/',
-  'libs/server/group-coordinator/',
-  'libs/foundation/model/src/coordinator/',
-];
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 export const gateClusterKinds = ['quorum', 'milena-zookeeper'];
 export const isQuiet = true;
 
 const partitions = 6;
-const clients = ['kafkajs', 'platformatic', 'kcat'] satisfies (keyof typeof memberClients)[];
+const clients: MemberClient[] = ['kafkajs', 'platformatic', 'kcat'];
 const settleMs = 120_000;
 
 /** One client's group with its topic, load, members and watcher. */
@@ -255,7 +247,7 @@ async function toolsOfTopicsAndConfigs(cluster: Cluster, topic: string) {
   const broker = await tool('kafka-configs', '--describe', '--all', '--entity-type', 'brokers', '--entity-name', '1');
   expect(/num\.partitions=/.test(broker), `kafka-configs of broker 1:\n${broker.slice(0, 1000)}`);
   const rejected = await tool('kafka-configs', '--alter', '--add-config', 'retention.ms=soon', ...entity).catch(
-    (error) => error.message,
+    (error: Error) => error.message,
   );
   expect(/InvalidConfigurationException|retention\.ms/.test(rejected), `an invalid value returned: ${rejected}`);
 }

@@ -13,13 +13,6 @@ export const needs = ['kcat', 'python', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'libs/core/groups/src/consumer-groups/',
-  'libs/core/group-metadata/src/consumer-groups/',
-  'libs/server/coordinator-runtime/',
-  'libs/server/group-coordinator/',
-  'libs/foundation/model/src/coordinator/',
-];
 
 const partitions = 6;
 const settleMs = 120_000;
@@ -39,12 +32,14 @@ async function membersOf({ bootstrap }: Cluster) {
 /** Waits until the group has `count` members and the partitions are evenly assigned. */
 async function sharedBy(cluster: Cluster, count: number) {
   let counts: number[] = [];
+  let problem = '';
   await until(`${count} members to share ${partitions} partitions`, settleMs, async () => {
-    counts = await membersOf(cluster).catch((error) => [error.message]);
+    problem = '';
+    counts = await membersOf(cluster).catch((error: Error) => ((problem = error.message), []));
     const sum = counts.reduce((total, each) => total + each, 0);
     return counts.length === count && sum === partitions && Math.max(...counts) - Math.min(...counts) <= 1;
-  }).catch((error) => {
-    throw withDetails(error, `they have ${counts}`);
+  }).catch((error: Error) => {
+    throw withDetails(error, `they have ${problem || counts}`);
   });
 }
 

@@ -10,14 +10,6 @@ export const needs = ['python', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = [
-  'libs/core/groups/src/share-groups/',
-  'libs/core/group-metadata/src/share-groups/',
-  'libs/core/share-partitions/src/',
-  'libs/server/share-coordinator/src/',
-  'libs/server/coordinator-runtime/',
-  'libs/server/group-coordinator/',
-];
 
 const partitions = 2;
 const settleMs = 90_000;
@@ -65,7 +57,7 @@ async function everythingAccepted(members: readonly ShareMember[], rows: readonl
     const output = new Set(events().flatMap(({ what, value }) => (what === 'given' ? [] : [value])));
     missing = stored.filter((value) => !output.has(value));
     return missing.length === 0;
-  }).catch((error) => {
+  }).catch((error: Error) => {
     const shown = events().filter(({ value }) => value === missing[0]);
     throw withDetails(error, `${missing.length} are not, ${missing[0]} among them: ${JSON.stringify(shown)}`);
   });
@@ -78,7 +70,7 @@ async function nothingLeft({ bootstrap }: Cluster) {
     described = await kafkaTool('kafka-share-groups', bootstrap, '--describe', '--group', group);
     const rows = table(described, 'LAG');
     return rows.length === partitions && rows.every(({ LAG }) => LAG === '0');
-  }).catch((error) => {
+  }).catch((error: Error) => {
     throw withDetails(error, described);
   });
 }

@@ -1,5 +1,5 @@
-// Loaded into a process by event-loop-stalls.ts (`--import`). Records the most CPU time that the main thread used between
-// two turns of the event loop. Each connection to the Unix socket `<directory>/<pid>` reads that maximum and resets it.
+// Loaded into a process by event-loop-stalls.ts. Records the most CPU time that the main thread used between
+// two turns of the event loop. Each connection to the Unix socket `$EVENT_LOOP_PROBES/<pid>` reads that maximum and resets it.
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
@@ -25,5 +25,5 @@ if (isMainThread) {
     socket.on('error', () => {}).end(`${longestMs}`);
     longestMs = 0;
   });
-  server.listen(join(new URL(import.meta.url).searchParams.get('directory') ?? '', `${process.pid}`)).unref();
+  server.listen(join(process.env.EVENT_LOOP_PROBES ?? '', `${process.pid}`)).unref();
 }

@@ -5,6 +5,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { Cluster } from './cluster.ts';
+import { preloadScript } from './preload-script.ts';
 import { median } from './process.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
 
@@ -41,8 +42,7 @@ export function slowdown() {
  */
 export function createStallMeter() {
   const directory = temporaryDirectory('milena-stalls');
-  const probe = new URL('event-loop-probe.ts', import.meta.url);
-  probe.searchParams.set('directory', directory);
+  const probe = preloadScript(join(import.meta.dirname, 'event-loop-probe.ts'));
 
   /** Returns the longest stall of any process of the cluster since the previous call. */
   async function takeLongest(cluster: Cluster) {
@@ -58,7 +58,10 @@ export function createStallMeter() {
   }
 
   return {
-    env: { NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --import=${probe.href}`.trim() },
+    env: {
+      NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --require "${probe}"`.trim(),
+      EVENT_LOOP_PROBES: directory,
+    },
     takeLongest,
 
     /**

@@ -6,10 +6,6 @@ export const title =
 export const needs = ['kafkaTests'];
 export const tier = 'full';
 export const timeoutMs = 1_200_000;
-export const covers = [
-  'libs/core/controller/src/',
-  'libs/server/kafka-apis/src/configs/',
-  'tools/conformance/harness/kafka-tests/',
-];
+export const covers = ['tools/conformance/harness/kafka-tests/'];
 
 export const run = (note: Note) => runSuite('admin-tools', note);

@@ -5,10 +5,6 @@ export const title = "Kafka's own tests of loading groups from a compacted log p
 export const needs = ['kafkaTests'];
 export const tier = 'full';
 export const timeoutMs = 1_200_000;
-export const covers = [
-  'libs/core/groups/src/',
-  'libs/server/coordinator-runtime/src/',
-  'tools/conformance/harness/kafka-tests/',
-];
+export const covers = ['tools/conformance/harness/kafka-tests/'];
 
 export const run = (note: Note) => runSuite('group-failover', note);

@@ -5,6 +5,6 @@ export const title = "Kafka's own tests of the tools for groups pass, except for
 export const needs = ['kafkaTests'];
 export const tier = 'full';
 export const timeoutMs = 1_400_000;
-export const covers = ['libs/server/kafka-apis/src/groups/', 'tools/conformance/harness/kafka-tests/'];
+export const covers = ['tools/conformance/harness/kafka-tests/'];
 
 export const run = (note: Note) => runSuite('group-tools', note);

@@ -5,11 +5,6 @@ export const title = "Kafka's own tests of share groups pass, except for the lis
 export const needs = ['kafkaTests'];
 export const tier = 'full';
 export const timeoutMs = 1_200_000;
-export const covers = [
-  'libs/core/groups/src/share-groups/',
-  'libs/server/kafka-apis/src/share-groups/',
-  'libs/server/share-coordinator/src/',
-  'tools/conformance/harness/kafka-tests/',
-];
+export const covers = ['tools/conformance/harness/kafka-tests/'];
 
 export const run = (note: Note) => runSuite('share-group-requests', note);

@@ -5,6 +5,6 @@ export const title = "Kafka's own tests of streams groups pass, except for the l
 export const needs = ['kafkaTests'];
 export const tier = 'rotation';
 export const timeoutMs = 900_000;
-export const covers = ['libs/core/groups/src/streams-groups/', 'tools/conformance/harness/kafka-tests/'];
+export const covers = ['tools/conformance/harness/kafka-tests/'];
 
 export const run = (note: Note) => runSuite('streams-group-requests', note);

@@ -6,6 +6,6 @@ export const title =
 export const needs = ['kafkaTests'];
 export const tier = 'full';
 export const timeoutMs = 1_200_000;
-export const covers = ['libs/core/groups/src/streams-groups/', 'tools/conformance/harness/kafka-tests/'];
+export const covers = ['tools/conformance/harness/kafka-tests/'];
 
 export const run = (note: Note) => runSuite('streams-tools', note);

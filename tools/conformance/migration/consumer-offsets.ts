@@ -11,7 +11,6 @@ export const title = 'the commands of docs/migrate/consumer-offsets.md commit th
 export const needs = ['kcat', 'python', 'zookeeperTools'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/cli/migrate-commands/src/offsets/', 'libs/cli/cli-runtime/src/zookeeper/'];
 
 const CREATE = `
 import json, sys

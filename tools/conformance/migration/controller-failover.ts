@@ -2,12 +2,7 @@ import { equal, match } from 'node:assert/strict';
 import type { Note } from '../harness/case-context.ts';
 import { startCopyGate } from '../harness/live-migration/copy-gate.ts';
 import { CONTROLLER_IDS, type BrokerMode } from '../harness/live-migration/operator.ts';
-import {
-  MIGRATION_NEEDS,
-  MIGRATION_SOURCES,
-  migrateUnderLoad,
-  type MigrationFixture,
-} from '../harness/live-migration/under-load.ts';
+import { MIGRATION_NEEDS, migrateUnderLoad, type MigrationFixture } from '../harness/live-migration/under-load.ts';
 import { run as runCommand, until } from '../harness/process.ts';
 
 export const title =
@@ -15,7 +10,6 @@ export const title =
 export const needs = MIGRATION_NEEDS;
 export const tier = 'full';
 export const timeoutMs = 800_000;
-export const covers = MIGRATION_SOURCES;
 
 /** Kills the active controller, and restarts it when another one serves in the phase `next`. */
 async function failOver(

@@ -1,10 +1,5 @@
 import type { Note } from '../harness/case-context.ts';
-import {
-  MIGRATION_SOURCES,
-  finishMigration,
-  migrateUnderLoad,
-  type MigrationFixture,
-} from '../harness/live-migration/under-load.ts';
+import { finishMigration, migrateUnderLoad, type MigrationFixture } from '../harness/live-migration/under-load.ts';
 import { makeSecurityDirectory } from '../harness/secured/security-directory.ts';
 import { startShims } from '../harness/zookeeper-mode.ts';
 
@@ -13,7 +8,6 @@ export const title =
 export const needs = ['kcat', 'python'];
 export const tier = 'full';
 export const timeoutMs = 600_000;
-export const covers = MIGRATION_SOURCES;
 
 const PROTOCOLS = 'PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,INTERNAL:SSL,CONTROLLER:SSL';
 

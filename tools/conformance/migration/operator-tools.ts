@@ -17,12 +17,6 @@ export const title =
 export const needs = ['chromium', 'kcat', 'zookeeperTools'];
 export const tier = 'full';
 export const timeoutMs = 420_000;
-export const covers = [
-  'apps/console/src/pages/zookeeper/migration-view.tsx',
-  'libs/cli/migrate-commands/src/kraft/',
-  'libs/server/gateway-server/src/cluster/migration-service.ts',
-  'libs/server/zookeeper-migration/',
-];
 
 const WITHIN_MS = 90_000;
 

@@ -3,7 +3,6 @@ import type { Note } from '../harness/case-context.ts';
 import { CONTROLLER_IDS } from '../harness/live-migration/operator.ts';
 import {
   MIGRATION_NEEDS,
-  MIGRATION_SOURCES,
   finishMigration,
   migrateUnderLoad,
   type MigrationFixture,
@@ -14,7 +13,6 @@ export const title =
 export const needs = MIGRATION_NEEDS;
 export const tier = 'full';
 export const timeoutMs = 1_200_000;
-export const covers = MIGRATION_SOURCES;
 
 /** Starts an attempt with brokers that have the migration keys, and restarts the brokers `ids` in KRaft mode. */
 async function moveToKraft({ operator, expectService }: MigrationFixture, ids: number[]) {

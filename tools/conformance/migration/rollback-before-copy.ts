@@ -4,7 +4,6 @@ import { startCopyGate } from '../harness/live-migration/copy-gate.ts';
 import { CONTROLLER_IDS, STATUS } from '../harness/live-migration/operator.ts';
 import {
   MIGRATION_NEEDS,
-  MIGRATION_SOURCES,
   finishMigration,
   migrateUnderLoad,
   type MigrationFixture,
@@ -16,7 +15,6 @@ export const title =
 export const needs = MIGRATION_NEEDS;
 export const tier = 'full';
 export const timeoutMs = 800_000;
-export const covers = MIGRATION_SOURCES;
 
 async function rollBackFrom(
   phase: string,

@@ -27,7 +27,6 @@ export const title = 'the commands of docs/migrate/from-zookeeper.md copy znodes
 export const needs = ['python', 'zookeeperTools'];
 export const tier = 'full';
 export const timeoutMs = 900_000;
-export const covers = ['libs/cli/migrate-commands/src/znodes/', 'libs/cli/cli-runtime/src/zookeeper/'];
 
 const PAGE = 'migrate/from-zookeeper.md';
 const ZNODES_PER_ROUND = 5_000;

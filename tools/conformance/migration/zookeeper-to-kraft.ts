@@ -1,19 +1,13 @@
 import { deepStrictEqual, equal } from 'node:assert/strict';
 import type { Note } from '../harness/case-context.ts';
 import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
-import {
-  MIGRATION_NEEDS,
-  MIGRATION_SOURCES,
-  finishMigration,
-  migrateUnderLoad,
-} from '../harness/live-migration/under-load.ts';
+import { MIGRATION_NEEDS, finishMigration, migrateUnderLoad } from '../harness/live-migration/under-load.ts';
 
 export const title =
   'the steps of docs/migrate/zookeeper-to-kraft.md migrate three brokers under load, and no record is lost';
 export const needs = MIGRATION_NEEDS;
 export const tier = 'full';
 export const timeoutMs = 600_000;
-export const covers = MIGRATION_SOURCES;
 
 export const run = (note: Note) =>
   migrateUnderLoad(note, async (fixture) => {

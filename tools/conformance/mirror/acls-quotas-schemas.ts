@@ -18,11 +18,6 @@ export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'libs/server/mirror-coordinator/src/round/',
-  'libs/core/controller/src/mirror/',
-  'libs/server/schema-registry-server/src/log/',
-];
 
 const DAY_MS = 86_400_000;
 

@@ -10,7 +10,6 @@ export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['libs/server/mirror-fetcher/', 'libs/server/mirror-coordinator/', 'libs/server/kafka-client/'];
 
 const OTHER_CLUSTER_ID = 'b3RoZXItY2x1c3Rlci1pZA';
 

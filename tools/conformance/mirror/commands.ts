@@ -9,7 +9,6 @@ export const title =
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['apps/milena/src/commands/mirror/', 'libs/server/gateway-server/src/mirror/'];
 
 const single = { controllers: 1, brokers: 1, set: ['mirror.sync.interval.ms=1000'] };
 

@@ -10,7 +10,6 @@ export const needs = [];
 export const tier = 'rotation';
 export const isQuiet = true;
 export const timeoutMs = 240_000;
-export const covers = ['apps/milena/src/dev/', 'apps/milena/src/commands/mirror/'];
 
 const heading = 'Watch the mirror, or make it writable';
 const cli = (args: string[], options?: RunOptions) => runCommand(process.execPath, [milena, ...args], options);

@@ -24,12 +24,7 @@ export const title =
 export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 420_000;
-export const covers = [
-  'libs/core/mirror/',
-  'libs/server/mirror-fetcher/',
-  'libs/server/replica-manager/src/mirror/',
-  'tools/conformance/harness/mirror/',
-];
+export const covers = ['tools/conformance/harness/mirror/'];
 
 const LATENCY_MS = 100;
 const [EVENTS, PAYMENTS] = DISTANT_TOPICS;

@@ -7,7 +7,6 @@ export const needs = ['kcat', 'kafkaStreams', 'kafka2', 'zookeeperTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 400_000;
-export const covers = ['libs/core/mirror/', 'libs/server/mirror-fetcher/', 'libs/server/mirror-coordinator/'];
 
 export function run(note: Note, { startCluster }: CaseContext) {
   return withLinkedClusters({ startCluster, source: { version: '2.8' } }, (clusters) =>

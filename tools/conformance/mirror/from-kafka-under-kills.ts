@@ -11,12 +11,6 @@ export const needs = ['kcat', 'kafkaStreams', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 900_000;
-export const covers = [
-  'libs/core/mirror/',
-  'libs/server/mirror-fetcher/',
-  'libs/server/mirror-coordinator/',
-  'libs/server/replica-manager/',
-];
 
 const REJOIN_WITHIN_MS = 180_000;
 

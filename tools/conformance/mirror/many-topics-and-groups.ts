@@ -15,7 +15,6 @@ export const needs = ['rawClient'];
 export const tier = 'full';
 export const timeoutMs = 1_200_000;
 export const isAlone = true;
-export const covers = ['libs/server/mirror-coordinator/'];
 
 const COUNT = 10_000;
 const TOPICS_PER_REQUEST = 500;

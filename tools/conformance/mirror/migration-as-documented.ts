@@ -14,11 +14,7 @@ export const title =
 export const needs = ['kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 360_000;
-export const covers = [
-  'docs/migrate/live-from-apache-kafka.md',
-  'docs/operate/mirror-topics.md',
-  'apps/milena/src/commands/mirror/',
-];
+export const covers = ['docs/migrate/live-from-apache-kafka.md', 'docs/operate/mirror-topics.md'];
 
 /** The wildcard in every field of an ACL filter. */
 const ANY = 1;

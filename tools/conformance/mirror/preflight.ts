@@ -9,11 +9,6 @@ export const title =
 export const needs = ['kafkaTools', 'kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'libs/core/mirror/',
-  'libs/server/mirror-coordinator/',
-  'libs/server/gateway-server/src/mirror/',
-];
 
 const CANARY = '__amazon_msk_canary';
 const BLOCKERS = ['ACLS_UNREADABLE', 'DURABILITY_REDUCED', 'PLATFORM_TOPIC', 'SCHEMAS_LEFT_BEHIND', 'TOPIC_NAME_TAKEN'];

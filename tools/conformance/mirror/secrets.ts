@@ -20,12 +20,6 @@ export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'apps/milena/src/commands/mirror/',
-  'libs/core/metadata/src/mirror/',
-  'libs/server/gateway-server/src/mirror/',
-  'libs/server/metadata-history/',
-];
 
 /** A secret as text, as hex, and as base64 at each of the three alignments. */
 function encodings(secret: string) {

@@ -8,7 +8,6 @@ export const needs = ['kcat', 'rawClient', 'kafka2', 'zookeeperTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 900_000;
-export const covers = ['libs/core/mirror/', 'libs/server/mirror-fetcher/', 'libs/server/mirror-coordinator/'];
 
 export function run(note: Note, { startCluster }: CaseContext) {
   return withLinkedClusters(

@@ -22,7 +22,7 @@ export const title =
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 360_000;
-export const covers = ['docs/operate/standby-cluster.md', 'apps/milena/src/commands/mirror/'];
+export const covers = ['docs/operate/standby-cluster.md'];
 
 const PAGE = 'operate/standby-cluster.md';
 const PASSWORD = 'the-password-of-the-link';

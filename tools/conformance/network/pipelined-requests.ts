@@ -10,7 +10,6 @@ export const title = '500 requests pipelined behind a waiting fetch all get thei
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/adapter/kafka-listener/'];
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 
 const topic = 'empty';

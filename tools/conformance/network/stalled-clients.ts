@@ -18,7 +18,6 @@ export const title =
 export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/adapter/kafka-listener/', 'libs/server/replica-manager/src/fetch/'];
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 
 const topic = 'large';

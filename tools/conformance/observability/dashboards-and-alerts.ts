@@ -42,11 +42,7 @@ export const title =
 export const needs = ['kcat', 'prometheus'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'docker/monitoring/',
-  'docs/operate/troubleshooting.md',
-  'libs/server/kafka-apis/src/request-metrics.ts',
-];
+export const covers = ['docker/monitoring/', 'docs/operate/troubleshooting.md'];
 
 const topic = 'orders';
 const tieredTopic = 'archive';

@@ -22,11 +22,7 @@ export const title =
 export const needs = ['kcat', 'python', 'grpcurl', 'metricsLinter'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = [
-  'libs/adapter/telemetry/',
-  'docs/reference/metrics.md',
-  'libs/server/replica-manager/src/traffic/',
-];
+export const covers = ['docs/reference/metrics.md'];
 
 const topic = 'measured';
 const tieredTopic = 'archive';

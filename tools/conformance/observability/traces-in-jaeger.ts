@@ -10,7 +10,6 @@ export const title = 'Jaeger shows one trace across all nodes for an admin call,
 export const needs = ['kcat', 'grpcurl', 'jaeger'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/adapter/telemetry/', 'libs/adapter/rpc/'];
 
 const topic = 'traced';
 

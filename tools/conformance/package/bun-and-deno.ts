@@ -9,12 +9,7 @@ export const title = 'the packed milena-kafka passes the smoke test with Node, B
 export const needs = ['bunAndDeno'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = [
-  'apps/milena-kafka/',
-  'libs/adapter/platform-node/src/portable/',
-  'tools/package/',
-  'tools/smoke/',
-];
+export const covers = ['tools/package/', 'tools/smoke/'];
 
 export const run = (note: Note) =>
   withPackage(async ({ project }) => {

@@ -11,7 +11,7 @@ export const title =
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;
-export const covers = ['apps/milena-kafka/src/chaos/', 'docs/get-started/chaos-mode.md'];
+export const covers = ['docs/get-started/chaos-mode.md'];
 
 const PAGE = 'get-started/chaos-mode.md';
 

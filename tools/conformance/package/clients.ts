@@ -12,7 +12,7 @@ export const title = 'kafkajs, @platformatic/kafka and librdkafka work with mile
 export const needs = ['python'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['apps/milena-kafka/', 'tools/conformance/harness/package/'];
+export const covers = ['tools/conformance/harness/package/'];
 
 const passedMin = 40;
 const all = Object.entries(behaviours).flatMap(([kind, some]) =>

@@ -15,7 +15,7 @@ export const title = 'from an empty directory, the TypeScript guides type-check,
 export const needs = ['confluentBinding'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;
-export const covers = ['docs/develop/', 'apps/milena-kafka/', 'tools/package/'];
+export const covers = ['tools/package/'];
 
 const SET_UP = 'set-up.md';
 /** Marks a command that the reader leaves running. */

@@ -13,7 +13,6 @@ export const needs = ['olderNodes'];
 export const tier = 'core';
 export const timeoutMs = 660_000;
 export const covers = [
-  'apps/milena-kafka/',
   'tools/package/',
   'tools/build/license-files.ts',
   'docs/examples/',

@@ -13,12 +13,7 @@ export const title =
 export const needs = ['pytestWheels'];
 export const tier = 'rotation';
 export const timeoutMs = 900_000;
-export const covers = [
-  'apps/milena-kafka-python/',
-  'apps/milena-kafka/',
-  'tools/package/',
-  'docs/get-started/testing-with-pytest.md',
-];
+export const covers = ['tools/package/', 'docs/get-started/testing-with-pytest.md'];
 
 const app = join(root, 'apps', 'milena-kafka-python');
 const TIME_STARTS = `

@@ -7,7 +7,7 @@ export const title =
 export const needs = ['nodeSerializers'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['apps/milena-kafka/', 'tools/package/', 'tools/conformance/harness/package/'];
+export const covers = ['tools/package/', 'tools/conformance/harness/package/'];
 
 export const run = () =>
   withPackage(async ({ project: cwd }) => {

@@ -12,7 +12,7 @@ export const needs = ['arm64'];
 export const tier = 'full';
 export const isAlone = true;
 export const timeoutMs = 900_000;
-export const covers = ['libs/adapter/platform-node/', 'package-lock.json', 'tools/runtime/', 'tools/smoke/'];
+export const covers = ['package-lock.json', 'tools/runtime/', 'tools/smoke/'];
 
 /** Writes a script that acts as Node for arm64. Its child processes use the script too, so the kernel needs no set-up. */
 function writeEmulatedNode(directory: string) {

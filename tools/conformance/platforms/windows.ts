@@ -11,12 +11,7 @@ export const title = 'the packed milena-kafka works with Node for Windows under 
 export const needs = ['wine'];
 export const tier = 'full';
 export const timeoutMs = 1_200_000;
-export const covers = [
-  'apps/milena-kafka/',
-  'libs/adapter/platform-node/src/portable/',
-  'tools/smoke/',
-  'tools/conformance/harness/wine.ts',
-];
+export const covers = ['tools/smoke/'];
 
 /** The command that runs the tests of each example. */
 const EXAMPLES = {

@@ -13,7 +13,6 @@ export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/format/record-batch/', 'libs/server/replica-manager/src/produce/'];
 
 const topic = 'corrupt';
 const batches = 5000;

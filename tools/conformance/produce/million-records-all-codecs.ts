@@ -10,11 +10,6 @@ export const title =
 export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = [
-  'libs/format/record-batch/',
-  'libs/server/replica-manager/src/produce/',
-  'libs/server/replica-manager/src/fetch/',
-];
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 
 const producers = 2;

@@ -11,7 +11,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/server/kafka-apis/src/records/rejected-batches.ts'];
 
 const topic = 'retries';
 const rounds = 8;

@@ -15,11 +15,6 @@ export const needs = ['python', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = [
-  'libs/server/replica-manager/src/produce/schema-check.ts',
-  'libs/server/replica-manager/src/produce/schema-validator.ts',
-  'libs/server/schema-registry-client/',
-];
 
 const TOPIC = 'orders';
 const client = (name: string) => join(import.meta.dirname, '../harness/clients', name);

@@ -9,7 +9,6 @@ export const title =
 export const needs = ['python'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/server/replica-manager/src/produce/', 'libs/server/replica-manager/src/replication/'];
 export const isAlone = true;
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 

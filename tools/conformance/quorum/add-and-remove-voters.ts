@@ -18,7 +18,6 @@ export const needs = ['kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/core/raft/', 'libs/server/raft-driver/'];
 
 const level = (ids: number[]) => (quorum: QuorumDescription) =>
   quorum.voters.length === ids.length && quorum.voters.every(({ id, lag }) => ids.includes(id) && lag >= 0 && lag < 50);

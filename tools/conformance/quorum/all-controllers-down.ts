@@ -12,7 +12,6 @@ export const needs = ['kcat', 'python'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;
-export const covers = ['libs/server/broker-lifecycle/src/', 'libs/server/metadata-follower/'];
 export const isQuiet = true;
 
 const topic = 'orphaned';

@@ -14,7 +14,6 @@ export const needs = [];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = ['libs/server/raft-driver/', 'libs/process/controller-process/'];
 export const isQuiet = true;
 
 const bootstrapCheckpoint = `${'0'.repeat(20)}-${'0'.repeat(10)}.checkpoint`;

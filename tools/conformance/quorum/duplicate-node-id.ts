@@ -14,7 +14,6 @@ export const needs = [];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/core/raft/src/voters/'];
 
 /** The harness's name for the second process with a voter's node.id. */
 const DUPLICATE = 999;

@@ -16,7 +16,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = ['libs/server/raft-driver/', 'libs/server/broker-lifecycle/'];
 
 const OTHER_CLUSTER_ID = 'b3RoZXItY2x1c3Rlci4uLg';
 

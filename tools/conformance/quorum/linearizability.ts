@@ -11,12 +11,6 @@ export const needs = [];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = [
-  'libs/core/raft/',
-  'libs/server/raft-driver/',
-  'libs/server/controller-server/',
-  'libs/engine/replicated-state/',
-];
 
 const clientsPerKey = 4;
 const quietMs = 2_500;

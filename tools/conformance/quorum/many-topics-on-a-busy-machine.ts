@@ -13,12 +13,6 @@ export const needs = [];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = [
-  'libs/server/broker-lifecycle/src/change-metadata-in-parts.ts',
-  'libs/server/kafka-apis/src/topics/',
-  'libs/server/replica-manager/src/partition-assignment.ts',
-  'libs/core/raft/src/stalls.ts',
-];
 
 const TOPIC_COUNT = 4_000;
 const REQUEST_TIMEOUT_MS = 60_000;

@@ -12,7 +12,6 @@ export const needs = ['kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/core/metadata/', 'libs/server/raft-driver/'];
 
 const topics = 40;
 

@@ -8,11 +8,7 @@ export const title =
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'libs/core/controller/src/cluster/',
-  'docs/operate/disaster-recovery.md',
-  'apps/milena/src/commands/quorum/',
-];
+export const covers = ['docs/operate/disaster-recovery.md'];
 
 const SECOND_RECOVERY = '== second recovery';
 

@@ -24,12 +24,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'libs/core/raft/src/recovery.ts',
-  'libs/core/metadata/src/recovered-records.ts',
-  'libs/server/raft-driver/src/recovery/',
-  'apps/milena/src/commands/quorum/',
-];
 
 /** Recovers on `controller` from the logs of the running brokers, and checks that nothing is lost or issued again. */
 async function recoverAndCheck(scenario: LostQuorum, controller: number, batches: number) {

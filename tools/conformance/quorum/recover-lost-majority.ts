@@ -12,7 +12,6 @@ export const needs = [];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = ['libs/core/raft/', 'libs/server/raft-driver/', 'libs/process/controller-process/'];
 export const isQuiet = true;
 
 const wedgedWithinMs = 15_000;

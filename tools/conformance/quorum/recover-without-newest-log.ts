@@ -30,12 +30,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 420_000;
-export const covers = [
-  'libs/core/raft/src/recovery.ts',
-  'libs/server/raft-driver/src/recovery/',
-  'libs/server/replica-manager/src/partition-assignment.ts',
-  'libs/server/gateway-server/src/health/quorum-findings.ts',
-];
 
 const BOUND_MS = 90_000;
 const LOGGED = 'this node has newer metadata than the recovered quorum';

@@ -23,12 +23,6 @@ export const needs = [];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'apps/milena/src/commands/quorum/',
-  'libs/server/controller-client/src/next-voter-step.ts',
-  'libs/server/controller-client/src/promote-controller.ts',
-  'libs/server/gateway-server/src/cluster/quorum-service.ts',
-];
 
 /** The harness's name for the second process with a voter's node.id. */
 const DUPLICATE = 999;

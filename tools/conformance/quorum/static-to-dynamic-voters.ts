@@ -15,7 +15,6 @@ export const title = 'kafka-features upgrades a static quorum to kraft.version 1
 export const needs = ['kcat', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/core/raft/', 'libs/server/raft-driver/'];
 
 const feature = 'kraft.version';
 const boundMs = 60_000;

@@ -11,7 +11,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/server/broker-lifecycle/src/', 'libs/core/controller/src/cluster/'];
 
 const topic = 'identity';
 const records = 50_000;

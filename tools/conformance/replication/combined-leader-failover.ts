@@ -13,11 +13,6 @@ export const title =
 export const needs = ['kcat', 'python'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = [
-  'libs/server/controller-server/src/consent-handover.ts',
-  'libs/server/controller-server/src/broker-fencing.ts',
-  'libs/core/controller/src/cluster/fast-fencing.ts',
-];
 
 const topic = 'failover';
 const partitions = 3;

@@ -7,7 +7,6 @@ export const title =
 export const needs = ['kcat', 'python'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/process/', 'libs/core/replication/'];
 
 const rounds = 6;
 

@@ -14,12 +14,6 @@ export const needs = ['kcat', 'python', 'firewall'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = [
-  'libs/core/controller/src/cluster/fast-fencing.ts',
-  'libs/server/controller-server/src/broker-fencing.ts',
-  'libs/server/broker-lifecycle/src/',
-  'libs/core/raft/src/replication/following.ts',
-];
 
 const topic = 'firewall';
 const partitions = 3;

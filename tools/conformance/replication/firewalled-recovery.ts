@@ -11,7 +11,6 @@ export const needs = ['kcat', 'firewall'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 200_000;
-export const covers = ['libs/server/controller-server/src/leader-recovery.ts'];
 export const isQuiet = true;
 
 const topic = 'firewalled';

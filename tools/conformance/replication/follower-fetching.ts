@@ -15,7 +15,6 @@ export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['libs/server/replica-manager/src/fetch/'];
 
 const topic = 'nearby';
 const boundMs = 90_000;

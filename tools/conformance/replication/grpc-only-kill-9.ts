@@ -14,11 +14,6 @@ export const title =
 export const needs = ['kcat', 'python'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = [
-  'libs/adapter/rpc/',
-  'libs/server/raft-driver/src/peers/',
-  'libs/server/replica-manager/src/replication/',
-];
 
 const rounds = 3;
 const set = { 'replica.fetch.transport': 'grpc', 'broker.session.timeout.ms': 3000 };

@@ -15,11 +15,6 @@ export const tier = 'rotation';
 export const clusterKinds = ['quorum', 'apache-zookeeper', 'secured'];
 export const isAlone = true;
 export const timeoutMs = 180_000;
-export const covers = [
-  'libs/core/controller/src/cluster/fast-fencing.ts',
-  'libs/server/controller-server/src/broker-fencing.ts',
-  'libs/server/broker-lifecycle/src/',
-];
 
 const replacedWithinMs = 3_000;
 /** Longer than the fast fencing timeout, and shorter than the broker's and ZooKeeper's session timeouts. */

@@ -8,12 +8,6 @@ export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'core';
 export const isQuiet = true;
 export const timeoutMs = 360_000;
-export const covers = [
-  'libs/core/replication/',
-  'libs/server/replica-manager/src/replication/',
-  'libs/server/replica-manager/src/partition/',
-  'libs/core/controller/src/partitions/',
-];
 
 const rounds = 10;
 

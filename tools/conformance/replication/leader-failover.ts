@@ -13,13 +13,6 @@ export const title =
 export const needs = ['kcat', 'python'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;
-export const covers = [
-  'libs/core/controller/src/partitions/',
-  'libs/server/broker-lifecycle/src/',
-  'libs/core/controller/src/cluster/',
-  'libs/core/cluster-protocol/',
-  'libs/server/replica-manager/src/partition-assignment.ts',
-];
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 
 const topic = 'failover';

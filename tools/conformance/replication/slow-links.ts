@@ -12,7 +12,6 @@ export const title =
 export const needs = ['kcat', 'python'];
 export const tier = 'full';
 export const timeoutMs = 180_000;
-export const covers = ['libs/core/controller/src/cluster/fast-fencing.ts', 'libs/server/broker-lifecycle/src/'];
 
 const latencyMs = 100;
 const heartbeatIntervalMs = 500;

@@ -12,7 +12,6 @@ export const needs = ['kcat', 'python'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/core/controller/src/cluster/fast-fencing.ts', 'libs/server/broker-lifecycle/src/'];
 
 const topic = 'stall';
 /** Twice `broker.fast.fencing.timeout.ms`. */

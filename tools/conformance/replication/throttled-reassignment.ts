@@ -16,7 +16,6 @@ export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'full';
 export const timeoutMs = 400_000;
-export const covers = ['libs/server/replica-manager/src/throttle/'];
 
 const topic = 'throttled';
 const partitions = [0, 1, 2];

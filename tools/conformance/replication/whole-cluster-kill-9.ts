@@ -15,11 +15,6 @@ export const needs = ['kcat', 'python'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = [
-  'libs/core/controller/src/partitions/',
-  'libs/server/broker-lifecycle/src/',
-  'libs/engine/log-store/',
-];
 
 const topic = 'outages';
 const partitions = 12;

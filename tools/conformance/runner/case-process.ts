@@ -11,7 +11,8 @@ const [file = '', kind = '', rounds] = process.argv.slice(2);
 const starters: Record<string, StartCluster> = clusterKinds;
 
 // Every Milena process that the case starts gets canary secrets, and its output is searched for them.
-Object.assign(process.env, watchedEnvironment());
+const watched = watchedEnvironment();
+Object.assign(process.env, watched);
 try {
   const { run }: CaseModule = await import(resolve(file));
   let clustersStarted = 0;
@@ -23,7 +24,7 @@ try {
   // A case that imports `startCluster` would pass on a plaintext KRaft cluster, under the name of another kind.
   if (kind !== 'quorum' && clustersStarted === 0)
     throw new Error(`the case started no cluster of kind ${kind}: it must call the startCluster that run() receives`);
-  const leaks = foundLeaks(process.env);
+  const leaks = foundLeaks(watched);
   if (leaks.length > 0) throw new Error(`a secret leaked ${leaks.length} times, first: ${JSON.stringify(leaks[0])}`);
 } catch (error) {
   console.error(error);

@@ -1,6 +1,7 @@
+import type { Case } from './find-cases.ts';
 import { findUnexplained } from './not-secured.ts';
 
-const cases = [
+const cases: Pick<Case, 'name' | 'kind'>[] = [
   { name: 'a/both', kind: 'quorum' },
   { name: 'a/both@secured', kind: 'secured' },
   { name: 'a/plain', kind: 'quorum' },

@@ -1,13 +1,14 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { ClusterKind } from '../harness/cluster-kinds.ts';
 import { runCase } from './run-case.ts';
 
 const harness = join(import.meta.dirname, '..', 'harness');
 const directory = mkdtempSync(join(tmpdir(), 'milena-runner-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-function runBody(body: string, timeoutMs = 60_000, kind = 'quorum') {
+function runBody(body: string, timeoutMs = 60_000, kind: ClusterKind = 'quorum') {
   const file = join(directory, 'case.mjs');
   writeFileSync(file, `export async function run(note) { ${body} }`);
   return runCase({ file, kind, timeoutMs, needs: [] }, { seed: 1 });

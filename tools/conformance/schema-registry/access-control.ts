@@ -38,13 +38,6 @@ export const title =
 export const needs = ['grpcurl'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = [
-  'libs/process/schema-registry-process/',
-  'libs/process/service-process/src/api-listeners/',
-  'libs/process/service-process/src/security/',
-  'libs/core/security/',
-  'apps/milena/src/commands/acl/',
-];
 
 const basic = (user: string, password: string) => ({ authorization: `Basic ${btoa(`${user}:${password}`)}` });
 const showing = (pem: string) => ['-cert', pem, '-key', pem];

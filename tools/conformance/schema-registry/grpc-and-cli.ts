@@ -27,13 +27,7 @@ export const needs = ['grpcurl'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'apps/milena/src/commands/schema/',
-  'libs/server/gateway-server/src/schemas/',
-  'libs/server/schema-registry-client/',
-  'libs/server/schema-registry-server/src/grpc/',
-  'proto/milena/admin/v1/schema.proto',
-];
+export const covers = ['proto/milena/admin/v1/schema.proto'];
 
 const ID = { name: 'id', type: 'long' };
 const FILES = {

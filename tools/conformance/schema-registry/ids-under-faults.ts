@@ -16,11 +16,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'libs/server/schema-registry-server/src/log/',
-  'libs/core/schemas/src/state/',
-  'libs/server/kafka-client/src/records/partition-client.ts',
-];
 
 const TOPIC = '_schemas';
 const WRITERS_PER_INSTANCE = 2;

@@ -36,13 +36,6 @@ export const needs = ['serializers'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'libs/server/record-serde/',
-  'libs/adapter/schema-registry-rest/',
-  'libs/server/gateway-server/src/records/',
-  'libs/process/gateway-process/src/external-registry.ts',
-  'apps/milena/src/commands/records/',
-];
 
 const SERIALIZERS = join(import.meta.dirname, '..', 'harness', 'serializers');
 const FILES: Record<string, string> = {

@@ -23,11 +23,7 @@ export const needs = ['serializers'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = [
-  'libs/adapter/schema-formats/src/',
-  'libs/server/schema-registry-server/src/',
-  'tools/conformance/harness/serializers/',
-];
+export const covers = ['tools/conformance/harness/serializers/'];
 
 const program = (file: string) => [join(import.meta.dirname, '..', 'harness', 'serializers', file)];
 /** In this order, `lookup` finds what `default` has registered. */

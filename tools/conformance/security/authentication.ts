@@ -23,14 +23,7 @@ export const title = 'every authentication mechanism works on every port, failur
 export const needs = ['kcat', 'python', 'kafkaTools', 'zookeeperTools', 'grpcurl'];
 export const tier = 'core';
 export const timeoutMs = 300_000;
-export const covers = [
-  'libs/core/security/',
-  'libs/process/service-process/src/security/',
-  'libs/adapter/authentication/',
-  'libs/adapter/audit-log/',
-  'libs/adapter/tls/',
-  'tools/conformance/harness/secured/',
-];
+export const covers = ['tools/conformance/harness/secured/'];
 
 const loginMs = 3_000;
 const steps = [

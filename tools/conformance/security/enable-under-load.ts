@@ -31,12 +31,6 @@ export const title =
 export const needs = ['kcat', 'python'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = [
-  'libs/core/security/',
-  'libs/process/service-process/src/security/',
-  'libs/adapter/authentication/',
-  'libs/adapter/tls/',
-];
 
 const topic = 'steady';
 const partitions = 6;

@@ -14,16 +14,7 @@ export const title =
 export const needs = ['grpcurl', 'kcat'];
 export const tier = 'full';
 export const timeoutMs = 420_000;
-export const covers = [
-  'libs/core/zookeeper/',
-  'libs/server/zookeeper-server/',
-  'libs/server/gateway-server/',
-  'libs/server/admin-api/',
-  'libs/server/gateway-server/src/requests/',
-  'libs/server/schema-registry-server/src/grpc/',
-  'libs/adapter/rpc/',
-  'proto/milena/admin/',
-];
+export const covers = ['proto/milena/admin/'];
 export const isAlone = true;
 
 const settings = [

@@ -11,12 +11,6 @@ export const title =
 export const needs = [];
 export const tier = 'full';
 export const timeoutMs = 600_000;
-export const covers = [
-  'libs/server/replica-manager/src/produce/',
-  'libs/server/replica-manager/src/replication/',
-  'libs/server/kafka-apis/src/records/',
-  'libs/core/controller/src/partitions/',
-];
 export const isAlone = true;
 
 const STALL_MS_MAX = 250;

@@ -28,7 +28,6 @@ export const title =
 export const needs = [];
 export const tier = 'full';
 export const timeoutMs = 600_000;
-export const covers = ['libs/format/kafka-protocol/', 'libs/foundation/patterns/', 'libs/server/kafka-apis/src/'];
 
 /** CPU time of the work in `slowdown` on the machine that docs/reference/request-costs.md was measured on. */
 const REFERENCE_MS = 10;

@@ -22,11 +22,6 @@ export const needs = ['python'];
 export const tier = 'core';
 export const isQuiet = true;
 export const timeoutMs = 240_000;
-export const covers = [
-  'libs/adapter/connection-admission/',
-  'libs/adapter/kafka-listener/',
-  'libs/server/kafka-apis/src/security/',
-];
 
 const SECONDS = 60;
 const script = join(import.meta.dirname, '..', 'harness', 'secured', 'large_requests.py');

@@ -19,13 +19,6 @@ export const title =
 export const needs = ['kcat', 'python', 'grpcurl'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = [
-  'libs/adapter/connection-admission/',
-  'libs/adapter/kafka-listener/',
-  'libs/adapter/rpc/',
-  'libs/adapter/zookeeper-sockets/',
-  'libs/format/kafka-protocol/',
-];
 export const isAlone = true;
 
 const topic = 'unbothered';

@@ -1,7 +1,6 @@
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { foundLeaks, watchedEnvironment } from '../harness/canaries/canaries.ts';
-import type { CanaryKeys } from '../harness/canaries/canary-keys.cts';
+import { canaryKeys } from '../harness/canaries/canary-keys.ts';
 import type { Note } from '../harness/case-context.ts';
 import { milenaJson, startCluster } from '../harness/cluster.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
@@ -13,12 +12,11 @@ export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['tools/conformance/harness/canaries/'];
 
-const { canaryKeys }: CanaryKeys = createRequire(import.meta.url)('../harness/canaries/canary-keys.cts');
 const leaks = ['output', 'log', 'file', 'socket', 'header', 'message', 'trailer'];
 
 async function plantedLeaksAreFound() {
   const env = watchedEnvironment();
-  await runCommand(process.execPath, [join(import.meta.dirname, '..', 'harness', 'canaries', 'leak.cts')], { env });
+  await runCommand(process.execPath, [join(import.meta.dirname, '..', 'harness', 'canaries', 'leak.ts')], { env });
   const found = JSON.stringify(foundLeaks(env));
   for (const leak of leaks) expect(found.includes(`<canary> ${leak}`), `a canary in a ${leak} is not found: ${found}`);
 }

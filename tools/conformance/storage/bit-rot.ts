@@ -18,12 +18,6 @@ export const needs = ['kcat', 'python'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 280_000;
-export const covers = [
-  'libs/engine/log-store/src/integrity/',
-  'libs/server/log-scrubber/',
-  'libs/server/gateway-server/src/verification/',
-  'apps/milena/src/commands/topic/',
-];
 
 const FLIPS = 100;
 const BROKERS = [1, 2, 3];
@@ -142,7 +136,7 @@ function snapshot(cluster: Cluster) {
 }
 
 function repaired(differing: () => string[]) {
-  return until('the files to be repaired', 60_000, () => differing().length === 0).catch((error) => {
+  return until('the files to be repaired', 60_000, () => differing().length === 0).catch((error: Error) => {
     throw new Error(`${error.message}: ${differing().join(', ')}`);
   });
 }

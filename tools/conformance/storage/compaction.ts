@@ -14,11 +14,6 @@ export const needs = ['kcat', 'python', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = [
-  'libs/engine/log-store/src/compaction/',
-  'libs/server/replica-manager/src/compaction/',
-  'libs/server/replica-manager/src/log-maintenance.ts',
-];
 
 const topic = 'table';
 const producers = 8;

@@ -12,7 +12,6 @@ export const title =
 export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['libs/engine/log-store/', 'libs/process/broker-process/'];
 export const isQuiet = true;
 
 const partitions = 1;
@@ -43,7 +42,7 @@ function corruptionsOf(file: string, index: number, isThorough: boolean) {
 async function startAgain(cluster: Cluster, records: Awaited<ReturnType<typeof createRecords>>) {
   const output: Buffer[] = [];
   const child = cluster.restart('broker', 1);
-  child.stderr.on('data', (chunk) => output.push(chunk));
+  child.stderr.on('data', (chunk: Buffer) => output.push(chunk));
   const ended = () => child.exitCode !== null;
   const serves = () =>
     cluster.seesBrokers(1, 0).then(

@@ -11,7 +11,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 150_000;
-export const covers = ['libs/server/log-scrubber/src/resign-leadership.ts'];
 export const isQuiet = true;
 
 const topic = 'corrupt-leader';

@@ -14,13 +14,6 @@ export const needs = ['kcat', 'rawClient'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = [
-  'libs/engine/log-store/src/integrity/',
-  'libs/server/log-scrubber/',
-  'libs/server/coordinator-runtime/',
-  'libs/server/gateway-server/src/verification/',
-  'apps/milena/src/commands/topic/',
-];
 
 const TOPICS = ['__consumer_offsets', '__transaction_state', '__share_group_state', 'orders'];
 const COORDINATOR_LOAD_IN_PROGRESS = 14;

@@ -20,12 +20,7 @@ export const clusterKinds = ['quorum', 'secured'];
 export const gateClusterKinds = ['quorum'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = [
-  'libs/engine/log-store/',
-  'libs/server/replica-manager/src/log-dirs/',
-  'libs/adapter/platform-node/',
-  'tools/conformance/harness/failing-disk/',
-];
+export const covers = ['tools/conformance/harness/failing-disk/'];
 
 const topic = 'synced';
 const partitions = 3;
@@ -142,7 +137,7 @@ async function goesOn(load: EveryLoad) {
   const before = load.acknowledged();
   await until(`writes of each kind after ${before}`, goesOnWithinMs, () =>
     load.acknowledged().every((count, index) => count > before[index]! + 2),
-  ).catch((error) => {
+  ).catch((error: Error) => {
     throw new Error(`${error.message}: ${load.acknowledged()}`);
   });
   return performance.now() - started;
@@ -150,7 +145,7 @@ async function goesOn(load: EveryLoad) {
 
 /** Waits for the log line that gives a process's exit reason. It may arrive after the exit. */
 function lastWords(what: string, output: () => string, accepts: (line: string) => boolean) {
-  return until(what, 5_000, () => output().trim().split('\n').findLast(accepts)).catch((error) => {
+  return until(what, 5_000, () => output().trim().split('\n').findLast(accepts)).catch((error: Error) => {
     throw new Error(`${error.message}:\n${output().slice(-3000)}`);
   });
 }
@@ -161,7 +156,7 @@ async function refusesToStart(cluster: Cluster, { role, id }: Node, disk: Failin
   disk.fail('full', `${directory}/`);
   const child = cluster.restart(role, id);
   const output: Buffer[] = [];
-  child.stderr.on('data', (chunk) => output.push(chunk));
+  child.stderr.on('data', (chunk: Buffer) => output.push(chunk));
   const code = await cluster.exited(role, id, endsWithinMs);
   expect(code === 1, `${role} ${id} ended with code ${code} on a full disk`);
   const names = (line: string) => line.endsWith(': ENOSPC') && line.includes(directory);
@@ -180,7 +175,7 @@ async function endsByItsDisk(
 ) {
   const pid = cluster.pid(role, id);
   const facts = () => JSON.stringify(disk.calls().slice(0, 5));
-  const code = await cluster.exited(role, id, endsWithinMs).catch((error) => {
+  const code = await cluster.exited(role, id, endsWithinMs).catch((error: Error) => {
     throw new Error(`${error.message}; its disk: ${facts()}\n${outputSince().slice(-3000)}`);
   });
   const isReportedByDev = (line: string) => line.includes(`(pid ${pid}) exited (code 1)`);

@@ -8,7 +8,6 @@ export const title = 'a node limited to 1,024 open files serves 3,000 partitions
 export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/engine/log-store/', 'libs/adapter/platform-node/'];
 
 const topics = 6;
 const partitionsPerTopic = 500;

@@ -14,7 +14,6 @@ export const title =
 export const needs = ['kcat', 'python', 'mount'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/server/replica-manager/src/log-dirs/', 'libs/engine/log-store/'];
 export const isQuiet = true;
 
 const topic = 'filling';

@@ -14,7 +14,6 @@ export const needs = ['kcat', 'python', 'kafkaTools', 'failingDisk'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/server/replica-manager/src/log-dirs/', 'libs/engine/log-store/src/directory/'];
 
 const topic = 'spread';
 const partitions = 6;
@@ -75,7 +74,7 @@ async function moves(cluster: Cluster) {
   await until('the replicas to be where they are to be', boundMs, async () => {
     const verified = await tool('--verify');
     return ids.every((id) => verified.includes(`Reassignment of replica ${topic}-0-${id} completed successfully`));
-  }).catch(async (error) => {
+  }).catch(async (error: Error) => {
     throw new Error(`${error.message}; verify says:\n${await tool('--verify')}`);
   });
 }

@@ -11,7 +11,6 @@ export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/engine/log-store/', 'libs/format/record-batch/'];
 
 const topic = 'dumped';
 const records = 20_000;

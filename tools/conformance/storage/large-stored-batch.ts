@@ -10,7 +10,6 @@ export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/engine/log-store/src/compaction/compaction-run.ts'];
 
 const topic = 'large';
 

@@ -13,7 +13,6 @@ export const needs = ['kcat', 'xfs'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 280_000;
-export const covers = ['libs/core/controller/src/partitions/', 'libs/engine/log-store/src/directory/'];
 export const isQuiet = true;
 
 const records = 10_000;

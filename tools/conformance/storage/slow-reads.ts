@@ -20,11 +20,6 @@ export const needs = ['kcat', 'slowDisk', 'strace'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 150_000;
-export const covers = [
-  'libs/engine/log-store/src/disk-reads/',
-  'libs/server/replica-manager/src/fetch/',
-  'libs/server/replica-manager/src/replication/catch-up-reads.ts',
-];
 
 /** One topic for each reader, so that none finds its records in the page cache. */
 const topics = ['consumed', 'replicated', 'searched'];
@@ -51,7 +46,7 @@ function closedSegmentFiles(logDir: string, topic: string) {
 async function pendingReads(cluster: Cluster, id: number) {
   const response = await fetchFrom(cluster.monitor('broker', id), '/metrics', {
     signal: AbortSignal.timeout(boundMs),
-  }).catch((error) =>
+  }).catch((error: Error) =>
     Promise.reject(new Error(`broker ${id} does not respond while its disk stalls`, { cause: error })),
   );
   return Number(capture(/^milena_disk_pending_reads\S* (\d+)/m, await response.text()));

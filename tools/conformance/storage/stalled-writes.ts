@@ -12,7 +12,6 @@ export const needs = ['kcat', 'failingDisk'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/adapter/platform-node/src/', 'apps/broker/src/'];
 
 const topic = 'spread';
 /** The stalled directory gets half of the partitions, which is more than the broker has threads. */

@@ -13,7 +13,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = ['libs/engine/log-store/src/directory/', 'libs/server/replica-manager/src/log-dirs/'];
 
 const WAIT_MS = 60_000;
 const RECORDS = 1_000;
@@ -25,8 +24,8 @@ const cli = (...args: string[]) => runCommand(process.execPath, [milena, ...args
 function untilFindings(gateway: string[], codes: readonly string[]) {
   return until(`the findings [${codes}]`, WAIT_MS, async () => {
     const { stdout } = await cli('cluster', 'health', ...gateway, '-o', 'json');
-    const findings: CliOutputs['cluster health']['findings'] | undefined =
-      stdout === '' ? undefined : JSON.parse(stdout).findings;
+    const health: CliOutputs['cluster health'] | undefined = stdout === '' ? undefined : JSON.parse(stdout);
+    const findings = health?.findings;
     return `${findings?.map(({ code }) => code)}` === `${codes}` && findings;
   });
 }

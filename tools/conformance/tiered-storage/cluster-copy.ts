@@ -17,12 +17,6 @@ export const title =
 export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'libs/server/remote-log-manager/',
-  'libs/server/cluster-backup/src/take-over-store.ts',
-  'libs/server/gateway-server/src/backup/store-repairs.ts',
-  'apps/milena/src/commands/backup/store-repairs.ts',
-];
 
 const EXPIRED = 'orders';
 const DELETED = 'payments';

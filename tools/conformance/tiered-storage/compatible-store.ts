@@ -22,11 +22,6 @@ export const title =
 export const needs = ['kcat', 'seaweedfs'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = [
-  'libs/adapter/object-store/src/s3/',
-  'libs/process/broker-process/src/open-remote-stores.ts',
-  'libs/server/remote-log-manager/src/store/store-ownership.ts',
-];
 
 const topic = 'orders';
 const RECORDS = 3_000;

@@ -12,7 +12,6 @@ export const needs = [];
 export const tier = 'rotation';
 export const isQuiet = true;
 export const timeoutMs = 120_000;
-export const covers = ['apps/milena/src/dev/'];
 
 const heading = 'Try tiered storage';
 

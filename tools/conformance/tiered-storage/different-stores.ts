@@ -18,7 +18,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/server/remote-log-manager/src/store/'];
 
 const topic = 'orders';
 const RECORDS = 3_000;

@@ -11,7 +11,6 @@ export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/server/remote-log-manager/src/leader/', 'libs/server/replica-manager/src/tiering/'];
 
 const RECORDS = 3_000;
 const LATER_RECORDS = 10;

@@ -10,13 +10,7 @@ export const needs = ['kcat', 'python', 'kafkaTools', 'seaweedfs'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'libs/adapter/object-store/',
-  'libs/engine/remote-log/',
-  'libs/server/cluster-backup/',
-  'libs/server/remote-log-manager/',
-  'tools/conformance/harness/tiered-storage/',
-];
+export const covers = ['tools/conformance/harness/tiered-storage/'];
 
 const SMALL = { megabytes: 80, localMegabytes: 4, seconds: 22, storeKills: 1 };
 

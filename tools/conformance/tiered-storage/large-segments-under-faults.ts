@@ -17,7 +17,6 @@ export const needs = ['kcat', 'seaweedfs'];
 export const tier = 'full';
 export const isAlone = true;
 export const timeoutMs = 2_400_000;
-export const covers = ['libs/engine/remote-log/src/write/', 'libs/engine/remote-log/src/retrying-store.ts'];
 
 const topic = 'large';
 /** The case needs about 9 GiB of free space. */

@@ -17,11 +17,6 @@ export const needs = ['kcat', 'python'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = [
-  'libs/engine/log-store/src/tiering/',
-  'libs/server/replica-manager/src/tiering/',
-  'libs/server/gateway-server/src/balancing/',
-];
 
 const topic = 'ledger';
 const boundMs = 60_000;

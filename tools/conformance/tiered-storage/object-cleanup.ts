@@ -19,7 +19,6 @@ export const needs = ['kcat', 'seaweedfs'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = ['libs/server/remote-log-manager/', 'libs/engine/remote-log/'];
 
 const topic = 'expiring';
 /** About 10 MiB. */

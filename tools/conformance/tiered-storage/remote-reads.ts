@@ -19,11 +19,6 @@ export const needs = ['kcat', 'kafkaTools', 'python', 'seaweedfs'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'libs/engine/remote-log/',
-  'libs/engine/log-store/src/remote-reads/',
-  'libs/server/replica-manager/src/fetch/',
-];
 
 const topic = 'ledger';
 /** Each transaction is larger than a segment, so its marker is in a later one. */

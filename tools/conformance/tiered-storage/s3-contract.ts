@@ -8,7 +8,6 @@ export const title = "Milena's S3 store satisfies the ObjectStore contract again
 export const needs = ['seaweedfs'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/adapter/object-store/', 'libs/foundation/platform/src/testing/object-store/'];
 
 export async function run(note: Note) {
   const store = await startS3Store();

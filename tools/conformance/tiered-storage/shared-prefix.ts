@@ -14,7 +14,6 @@ export const title =
 export const needs = ['kcat', 'seaweedfs'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/server/remote-log-manager/', 'libs/process/broker-process/src/open-remote-stores.ts'];
 
 const topic = 'first';
 const RECORDS = 3_000;

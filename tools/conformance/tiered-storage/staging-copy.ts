@@ -16,13 +16,7 @@ export const needs = ['kcat', 'seaweedfs'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = [
-  'libs/server/cluster-backup/',
-  'libs/core/controller/src/restore/',
-  'libs/server/gateway-server/src/backup/',
-  'apps/milena/src/commands/backup/',
-  'tools/conformance/harness/tiered-storage/',
-];
+export const covers = ['tools/conformance/harness/tiered-storage/'];
 
 const TOPIC = 'orders';
 const SHAPE = { controllers: 1, gateways: 1, registries: 1 };

@@ -18,7 +18,6 @@ export const needs = ['kcat', 'seaweedfs'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['libs/adapter/object-store/', 'libs/engine/remote-log/', 'libs/server/remote-log-manager/'];
 
 const topic = 'faults';
 /** Three segments. */

@@ -8,12 +8,6 @@ export const needs = ['kcat', 'seaweedfs'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 400_000;
-export const covers = [
-  'libs/server/broker-server/src/admin/tiering/',
-  'libs/server/gateway-server/src/health/tiering-findings.ts',
-  'libs/server/remote-log-manager/',
-  'apps/milena/src/commands/topic/topic-tiering.ts',
-];
 
 /** The case admin/health-findings runs the other rows too. */
 const CODES = ['OBJECT_STORE_UNAVAILABLE', 'UPLOADS_DELAYED'];

@@ -8,11 +8,6 @@ export const needs = ['kcat', 'jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = [
-  'libs/server/broker-lifecycle/',
-  'libs/server/controller-server/src/tracing/',
-  'libs/server/replica-manager/src/replication/isr-change-trace.ts',
-];
 
 const topic = 'orders';
 const broker = 'broker';

@@ -11,7 +11,7 @@ export const needs = ['jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/server/raft-driver/src/tracing/', 'docs/concepts/kraft.md'];
+export const covers = ['docs/concepts/kraft.md'];
 
 const search = { role: 'controller', operation: 'controller election' };
 

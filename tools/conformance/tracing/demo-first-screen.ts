@@ -10,7 +10,7 @@ export const title =
 export const needs = ['jaegerV1', 'chromium'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
-export const covers = ['tools/jaeger/', 'libs/server/raft-driver/src/tracing/'];
+export const covers = ['tools/jaeger/'];
 
 const STEPS = ['PreVote', 'Vote', 'BeginQuorumEpoch', 'Fetch'];
 

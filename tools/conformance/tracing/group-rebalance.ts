@@ -11,7 +11,6 @@ export const needs = ['kcat', 'python', 'jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/server/group-coordinator/', 'libs/core/groups/src/rebalance-step.ts'];
 
 const topic = 'orders';
 const operation = 'group rebalance';

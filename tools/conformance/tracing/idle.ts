@@ -14,11 +14,6 @@ export const title =
 export const needs = ['kcat', 'python', 'chromium', 'jaeger'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = [
-  'libs/engine/replicated-state/',
-  'libs/server/kafka-apis/src/request-span.ts',
-  'apps/console/src/shell/',
-];
 
 const topic = 'idle';
 /** The brief window holds two no-op records and several session renewals. `long` applies with --rounds. */

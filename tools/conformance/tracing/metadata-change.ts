@@ -10,7 +10,6 @@ export const needs = ['jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/server/raft-driver/src/tracing/', 'libs/server/raft-driver/src/delivery/apply-span.ts'];
 
 /** Creates a topic, and returns a trace other than `earlier` in which all of `nodes` fetch and apply a topic. */
 async function createTopic(

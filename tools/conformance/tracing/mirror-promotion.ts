@@ -11,7 +11,6 @@ export const needs = ['jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/server/mirror-coordinator/src/promotion/'];
 
 const STEPS = [
   'wait for source-idle',

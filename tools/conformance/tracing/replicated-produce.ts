@@ -11,7 +11,6 @@ export const needs = ['kcat', 'jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/server/replica-manager/src/tracing/', 'libs/server/kafka-apis/src/request-span.ts'];
 
 const topic = 'orders';
 

@@ -11,7 +11,6 @@ export const needs = ['jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/server/schema-registry-server/', 'libs/server/kafka-apis/src/request-span.ts'];
 
 const expectations = (operation: string) => (spans: readonly Span[]) => {
   const root = spans.find((span) => span.operation === operation);

@@ -9,7 +9,6 @@ export const needs = ['jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/server/transaction-coordinator/'];
 
 const topic = 'orders';
 const operation = 'transaction';

@@ -10,7 +10,6 @@ export const title = 'a ZooKeeper write is one trace: the request, the controlle
 export const needs = ['jaeger'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/server/zookeeper-server/', 'libs/server/controller-server/src/znodes/'];
 
 const path = '/traced';
 const rpc = 'StreamZnodeWrites';

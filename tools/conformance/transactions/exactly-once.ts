@@ -11,12 +11,6 @@ export const title =
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'core';
 export const timeoutMs = 240_000;
-export const covers = [
-  'libs/core/transactions/src/',
-  'libs/server/transaction-coordinator/src/',
-  'libs/foundation/model/src/coordinator/',
-  'libs/server/coordinator-runtime/',
-];
 
 const partitions = 4;
 const recordsPerRound = 2_000;

@@ -17,7 +17,6 @@ export const title =
 export const needs = ['kcat', 'kafkaTools', 'zookeeperTools', 'kafka3'];
 export const tier = 'rotation';
 export const timeoutMs = 420_000;
-export const covers = ['libs/core/zookeeper-controller/', 'libs/server/zookeeper-controller-server/'];
 
 const set = [
   'authorizer.class.name=kafka.security.authorizer.AclAuthorizer',

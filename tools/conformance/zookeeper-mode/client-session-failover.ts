@@ -12,7 +12,6 @@ export const title =
 export const needs = ['zookeeperTools'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/adapter/packet-sockets/'];
 
 const partitions = 50_000;
 const steps = 500;

@@ -13,11 +13,6 @@ export const title =
 export const needs = ['kcat', 'python', 'kafkaTools', 'zookeeperTools'];
 export const tier = 'rotation';
 export const timeoutMs = 360_000;
-export const covers = [
-  'libs/core/zookeeper-controller/',
-  'libs/server/zookeeper-controller-server/',
-  'libs/server/zookeeper-driver/',
-];
 export const clusterKinds = ['apache-zookeeper', 'milena-zookeeper'];
 
 const topic = 'events';

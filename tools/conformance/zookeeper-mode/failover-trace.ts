@@ -10,11 +10,6 @@ export const title =
 export const needs = ['kcat', 'grpcurl', 'jaeger'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = [
-  'libs/server/zookeeper-controller-server/',
-  'libs/server/zookeeper-driver/',
-  'libs/adapter/telemetry/',
-];
 export const clusterKinds = ['apache-zookeeper', 'milena-zookeeper'];
 
 const service = 'milena.replica.v1.ReplicaControlService';

@@ -13,7 +13,6 @@ export const title =
 export const needs = ['kcat', 'zookeeperTools'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/server/zookeeper-driver/', 'libs/adapter/packet-sockets/'];
 
 /** Self-signed key and certificate for localhost, used by all parties. */
 const pem = join(root, 'libs', 'adapter', 'packet-sockets', 'testdata', 'localhost.pem');

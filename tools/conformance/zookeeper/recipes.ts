@@ -9,7 +9,6 @@ export const title =
 export const needs = ['python', 'zookeeperTools'];
 export const tier = 'rotation';
 export const timeoutMs = 360_000;
-export const covers = ['libs/core/zookeeper/', 'libs/server/zookeeper-server/', 'libs/adapter/zookeeper-sockets/'];
 
 const minuteMs = 60_000;
 /** How long a killed process stays down. `togetherMs` is how long all run before the next kill. */

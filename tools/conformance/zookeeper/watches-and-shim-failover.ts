@@ -9,7 +9,6 @@ export const title = 'watches of zkCli and kazoo fire once, and no event is miss
 export const needs = ['kcat', 'python', 'zookeeperTools'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/core/zookeeper/', 'libs/server/zookeeper-server/', 'libs/adapter/zookeeper-sockets/'];
 
 /** The brokers' session timeout here, and what a watch may take longer. */
 const sessionTimeoutMs = 9_000;

@@ -1,6 +1,7 @@
-// The runner's side of watch.cts.
+// The runner's side of watch.ts.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { preloadScript } from '../preload-script.ts';
 import { temporaryDirectory } from '../temporary-directory.ts';
 
 /** A canary secret that `program` wrote through the channel `way`, with the text around it. */
@@ -10,11 +11,11 @@ export interface Leak {
   around: string;
 }
 
-/** Returns the environment variables that make Node processes load watch.cts and report leaks to a new directory. */
+/** Returns the environment variables that make Node processes load watch.ts and report leaks to a new directory. */
 export function watchedEnvironment() {
   const directory = temporaryDirectory('milena-canaries');
-
-  return { CONFORMANCE_CANARIES: directory, NODE_OPTIONS: `--require "${join(import.meta.dirname, 'watch.cts')}"` };
+  const script = preloadScript(join(import.meta.dirname, 'watch.ts'));
+  return { CONFORMANCE_CANARIES: directory, NODE_OPTIONS: `--require "${script}"` };
 }
 
 /** The leaks that processes with that environment have reported. */

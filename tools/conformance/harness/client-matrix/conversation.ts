@@ -35,7 +35,7 @@ export function startClient<Table extends ActionTable<Table> = Signatures>(
     waiting = undefined;
   };
   child.stdin.on('error', () => {}); // the process exited, which is reported below
-  child.stderr.on('data', (chunk) => (output = `${output}${chunk}`.slice(-complaintChars)));
+  child.stderr.on('data', (chunk: Buffer) => (output = `${output}${chunk}`.slice(-complaintChars)));
   createInterface({ input: child.stdout }).on('line', (line) => settle(JSON.parse(line)));
   const ended: Promise<void> = new Promise((resolve) => {
     for (const event of ['error', 'exit'])

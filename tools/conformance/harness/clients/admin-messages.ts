@@ -82,7 +82,7 @@ type JsonMessage<Message, F extends Form> = F extends 'all'
 /** A message as `milena -o json` and `grpcurl -emit-defaults` print it: with the fields that have default values. */
 export type Json<Message> = JsonValue<Message, 'all'>;
 
-/** A message as grpcurl, `buf curl` and the gateway's HTTP listener write it: without fields that have default values. */
+/** A message as grpcurl and `buf curl` print it: without fields that have default values. */
 export type SparseJson<Message> = JsonValue<Message, 'sparse'>;
 
 type Methods = {

@@ -47,7 +47,7 @@ export function watchCommitted({ bootstrap, topic, group }: { bootstrap: string;
   }
 
   const watching = (async () => {
-    while (!isStopped) await poll().catch((error) => ((problem = error), delay(pollMs)));
+    while (!isStopped) await poll().catch((error: Error) => ((problem = error), delay(pollMs)));
   })();
 
   return {
@@ -58,7 +58,7 @@ export function watchCommitted({ bootstrap, topic, group }: { bootstrap: string;
     /** Waits for a response to a request that was sent after this call. */
     async fresh() {
       const awaited = responses + 2;
-      await until(`committed offsets of ${group}`, 30_000, () => responses >= awaited).catch((error) => {
+      await until(`committed offsets of ${group}`, 30_000, () => responses >= awaited).catch((error: Error) => {
         throw withDetails(error, `latest problem: ${problem?.message}`);
       });
       return this.now();

@@ -21,7 +21,7 @@ export function startFlinkCopier({
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   let stderr = '';
-  child.stderr.on('data', (chunk) => (stderr = `${stderr}${chunk}`.slice(-shownChars)));
+  child.stderr.on('data', (chunk: Buffer) => (stderr = `${stderr}${chunk}`.slice(-shownChars)));
   return {
     hasEnded: () => child.exitCode !== null || child.signalCode !== null,
     output: () => stderr,

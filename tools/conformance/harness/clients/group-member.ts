@@ -47,7 +47,7 @@ function rowOfKcat(line: string) {
 }
 
 /** Command and arguments of a member, by client. */
-export const memberClients = {
+const memberClients = {
   kafkajs: script('kafkajs-member.ts'),
   platformatic: script('platformatic-member.ts'),
   kcat,
@@ -196,7 +196,7 @@ export async function shared(members: readonly GroupMember[], partitions: number
     const all = members.flatMap(({ assigned }) => assigned);
     const areAllAssigned = members.every(({ assigned }) => assigned.length > 0);
     return areAllAssigned && all.length === partitions && new Set(all).size === partitions;
-  }).catch((error) => {
+  }).catch((error: Error) => {
     throw withDetails(error, `they have ${describe()}\n${members.map(({ output }) => output).join('\n---\n')}`);
   });
 }

@@ -48,7 +48,7 @@ export async function startKazoo(hosts: string, { timeoutMs = 6_000 } = {}) {
   let next = 0;
 
   child.stdin.on('error', () => {}); // the process exited, so requests will time out
-  child.stderr.on('data', (chunk) => (output = (output + chunk).slice(-3_000)));
+  child.stderr.on('data', (chunk: Buffer) => (output = (output + chunk).slice(-3_000)));
   createInterface({ input: child.stdout }).on('line', (text) => {
     const line: KazooLine = JSON.parse(text);
     if ('id' in line) waiting.get(line.id)?.(line);

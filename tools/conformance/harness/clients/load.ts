@@ -69,8 +69,8 @@ export async function startLoad({
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let output = '';
-  child.stdout.on('data', (chunk) => (output += chunk));
-  child.stderr.on('data', (chunk) => (output += chunk));
+  child.stdout.on('data', (chunk: Buffer) => (output += chunk));
+  child.stderr.on('data', (chunk: Buffer) => (output += chunk));
   await until('the load to start', 15_000, () => output.includes('started'));
   const rows = () =>
     readFileSync(acks, 'utf8')

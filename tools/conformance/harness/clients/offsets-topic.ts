@@ -7,6 +7,11 @@ import { metadataOf } from './kcat.ts';
 
 const name = '__consumer_offsets';
 
+const dataOf = <Data>(json: string) => {
+  const { data }: { data: Data } = JSON.parse(json);
+  return data;
+};
+
 /** The key and the value of a record of __consumer_offsets, as kafka-dump-log decodes them. */
 type Commit = [key: { group: string; topic?: string; partition: number }, value: { offset: number }];
 
@@ -32,7 +37,7 @@ export async function commitsInLog(cluster: Cluster, { group, topic }: { group: 
   const files = segments.sort().map((each) => join(directory, each));
   const rows = (await dumpLog(files, '--offsets-decoder')).matchAll(/ key: (\{.*\}) payload: (\{.*\})$/gm);
   return [...rows]
-    .map(([, key, payload]): Commit => [JSON.parse(key!).data, JSON.parse(payload!).data])
+    .map(([, key, payload]): Commit => [dataOf(key!), dataOf(payload!)])
     .filter(([key]) => key.group === group && key.topic === topic)
     .map(([key, { offset }]) => ({ partition: key.partition, offset }));
 }

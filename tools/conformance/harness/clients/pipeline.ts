@@ -33,7 +33,7 @@ export async function startPipeline({
   const args = [join(import.meta.dirname, 'pipeline.py'), ...options.flatMap(([name, value]) => [`--${name}`, value])];
   const child = spawn(python(), args, { stdio: ['ignore', 'pipe', 'pipe'] });
   const printed = { stdout: '', stderr: '' };
-  for (const name of ['stdout', 'stderr'] as const) child[name].on('data', (chunk) => (printed[name] += chunk));
+  for (const name of ['stdout', 'stderr'] as const) child[name].on('data', (chunk: Buffer) => (printed[name] += chunk));
   const describe = () => `${id} ${child.exitCode === null ? 'runs' : 'ended'}: ${printed.stderr.slice(-1500)}`;
   await until(`pipeline ${id} to start`, 60_000, () => {
     expect(child.exitCode === null, describe());

@@ -22,7 +22,7 @@ export function startWordCounter({
   let output = '';
   child.stdin.on('error', () => {}); // the process exited; its stderr has the reason
   createInterface({ input: child.stdout }).on('line', (line) => (state = line));
-  child.stderr.on('data', (chunk) => (output = `${output}${chunk}`.slice(-shownChars)));
+  child.stderr.on('data', (chunk: Buffer) => (output = `${output}${chunk}`.slice(-shownChars)));
   return {
     describe: () => `${state} ${child.exitCode ?? child.signalCode ?? ''}\n${output}`,
     /** Resolves when the instance has restored all its tasks and is RUNNING. */

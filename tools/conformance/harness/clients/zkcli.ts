@@ -23,8 +23,8 @@ export async function startZkCli(servers: string, { timeoutMs = 6_000 } = {}) {
   const child = spawn('java', args, { stdio: ['pipe', 'pipe', 'pipe'] });
   let text = '';
   child.stdin.on('error', () => {});
-  child.stdout.on('data', (chunk) => (text += chunk));
-  child.stderr.on('data', (chunk) => (text += chunk));
+  child.stdout.on('data', (chunk: Buffer) => (text += chunk));
+  child.stderr.on('data', (chunk: Buffer) => (text += chunk));
   const session = {
     get text() {
       return text;
@@ -50,7 +50,7 @@ export async function startZkCli(servers: string, { timeoutMs = 6_000 } = {}) {
     },
     kill: () => child.kill('SIGKILL'),
   };
-  await until('zkCli to connect', 30_000, () => session.states.includes('SyncConnected')).catch((error) => {
+  await until('zkCli to connect', 30_000, () => session.states.includes('SyncConnected')).catch((error: Error) => {
     child.kill('SIGKILL');
     throw withDetails(error, text.slice(-2_000));
   });
@@ -64,7 +64,7 @@ export function fourLetters(address: string, word: string) {
     const socket = connect(Number(address.slice(split + 1)), address.slice(0, split), () => socket.write(word));
     let response = '';
     socket.setTimeout(5_000, () => socket.destroy(new Error(`${word} got no response`)));
-    socket.on('data', (chunk) => (response += chunk));
+    socket.on('data', (chunk: Buffer) => (response += chunk));
     socket.on('end', () => resolve(response));
     socket.on('error', reject);
   });

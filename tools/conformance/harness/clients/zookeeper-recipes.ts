@@ -38,13 +38,13 @@ function start(command: string, args: string[]) {
   let output = '';
   let complaint = '';
   child.stdin.on('error', () => {}); // the process exited; its stderr has the reason
-  child.stdout.on('data', (chunk) => (output += chunk));
-  child.stderr.on('data', (chunk) => (complaint = `${complaint}${chunk}`.slice(-shownChars)));
+  child.stdout.on('data', (chunk: Buffer) => (output += chunk));
+  child.stderr.on('data', (chunk: Buffer) => (complaint = `${complaint}${chunk}`.slice(-shownChars)));
   const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
   return {
     async finish(): Promise<RecipeReport> {
       child.stdin.end();
-      await until(`${command} to end`, endsWithinMs, hasEnded).catch((error) => {
+      await until(`${command} to end`, endsWithinMs, hasEnded).catch((error: Error) => {
         throw withDetails(error, complaint);
       });
       if (child.exitCode !== 0) throw new Error(`${command} ended with ${child.exitCode}\n${complaint}`);

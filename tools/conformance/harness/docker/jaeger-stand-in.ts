@@ -1,4 +1,4 @@
-// Builds an image of otlp-printer.cts under Jaeger's name, and decodes its output.
+// Builds an image of otlp-printer.ts under Jaeger's name, and decodes its output.
 import { BinaryReader } from '@bufbuild/protobuf/wire';
 import type { DockerEngine } from '../docker.ts';
 
@@ -7,7 +7,7 @@ export const STAND_IN_VERSION = 'milena-stand-in';
 
 /** Builds the image on top of `milena-cli`, which has Node. */
 export async function buildJaegerStandIn({ docker }: Pick<DockerEngine, 'docker'>) {
-  const input = 'FROM milena-cli\nCOPY otlp-printer.cts /\nHEALTHCHECK NONE\nENTRYPOINT ["node", "/otlp-printer.cts"]';
+  const input = 'FROM milena-cli\nCOPY otlp-printer.ts /\nHEALTHCHECK NONE\nENTRYPOINT ["node", "/otlp-printer.ts"]';
   const args = ['build', '--file', '-', '--tag', `jaegertracing/jaeger:${STAND_IN_VERSION}`, import.meta.dirname];
   await docker(args, { input, env: { DOCKER_BUILDKIT: '1' } });
 }

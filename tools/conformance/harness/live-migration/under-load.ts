@@ -15,12 +15,6 @@ export interface MigrationFixture {
 }
 
 export const MIGRATION_NEEDS = ['kcat', 'python', 'zookeeperTools'];
-export const MIGRATION_SOURCES = [
-  'libs/server/zookeeper-migration/',
-  'libs/core/zookeeper-controller/src/migration/',
-  'libs/server/zookeeper-controller-server/',
-  `docs/${PAGE}`,
-];
 
 const SHARED_KEYS = {
   'super.users': 'User:ANONYMOUS;User:operator',

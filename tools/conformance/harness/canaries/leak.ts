@@ -1,12 +1,9 @@
 // Leaks a canary secret on purpose through every channel, to test the leak detector.
-
-import type { CanaryKeys } from './canary-keys.cts';
-
-const { writeSync, openSync }: typeof import('node:fs') = require('node:fs');
-const http2: typeof import('node:http2') = require('node:http2');
-const { connect }: typeof import('node:net') = require('node:net');
-const { devNull }: typeof import('node:os') = require('node:os');
-const { MARK }: CanaryKeys = require('./canary-keys.cts');
+import { writeSync, openSync } from 'node:fs';
+import http2 from 'node:http2';
+import { connect } from 'node:net';
+import { devNull } from 'node:os';
+import { MARK } from './canary-keys.ts';
 
 process.stdout.write(`${MARK} output`);
 writeSync(2, `${MARK} log`);

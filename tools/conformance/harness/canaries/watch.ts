@@ -1,12 +1,9 @@
 // Loaded by NODE_OPTIONS into every Node process of a conformance run. Sets canary values for the secrets that a Milena
 // process has not configured, and searches everything that the process writes for them, before TLS encryption.
-
 import type { Writable } from 'node:stream';
-import type { CanaryKeys } from './canary-keys.cts';
-
-const fs: typeof import('node:fs') = require('node:fs');
-const { join }: typeof import('node:path') = require('node:path');
-const { canaryKeys, MARK }: CanaryKeys = require('./canary-keys.cts');
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { canaryKeys, MARK } from './canary-keys.ts';
 
 const directory = process.env.CONFORMANCE_CANARIES ?? '';
 const mark = Buffer.from(MARK);
@@ -51,8 +48,8 @@ function watchEverything() {
   const wayOfFile: WayOf = (_, file) => (file === 1 || file === 2 ? 'standard streams' : 'files');
   for (const name of ['write', 'writeSync', 'writeFile', 'writeFileSync'])
     watch(fs, name, wayOfFile, (_: unknown, data: unknown) => [data]);
-  const net: typeof import('node:net') = require('node:net');
-  const channels: typeof import('node:diagnostics_channel') = require('node:diagnostics_channel');
+  const net = process.getBuiltinModule('node:net');
+  const channels = process.getBuiltinModule('node:diagnostics_channel');
   watchStream(net.Socket.prototype, (socket) =>
     'fd' in socket && (socket.fd === 1 || socket.fd === 2) ? 'standard streams' : 'sockets',
   );
@@ -98,7 +95,7 @@ function plant() {
   for (const [key, secret] of canaryKeys) process.env[`KAFKA_${key.toUpperCase().replaceAll('.', '_')}`] ??= secret;
 }
 
-if (directory !== '' && /dist[\\/]apps[\\/]|leak\.cts$/.test(process.argv[1] ?? '')) {
+if (directory !== '' && /dist[\\/]apps[\\/]|leak\.ts$/.test(process.argv[1] ?? '')) {
   plant();
   watchEverything();
 }

@@ -1,5 +1,5 @@
 /** The prefix of every canary secret. */
-const MARK = 'canary-7f3e9a';
+export const MARK = 'canary-7f3e9a';
 
 const ofStores = ['ssl.key.password', 'ssl.keystore.password', 'ssl.truststore.password', 'ssl.keystore.key'];
 const ofListeners = ['plaintext', 'controller', 'internal'].flatMap((listener) =>
@@ -19,12 +19,4 @@ function inForm(key: string, secret: string) {
 }
 
 /** Every secret config key that a server accepts at startup, with a canary value in the required format. */
-const canaryKeys = new Map(keys.map((key, index) => [key, inForm(key, `${MARK}-${index}`)]));
-
-/** What this module exports. */
-export interface CanaryKeys {
-  canaryKeys: Map<string, string>;
-  MARK: string;
-}
-
-module.exports = { canaryKeys, MARK } satisfies CanaryKeys;
+export const canaryKeys = new Map(keys.map((key, index) => [key, inForm(key, `${MARK}-${index}`)]));

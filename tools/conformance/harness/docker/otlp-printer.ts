@@ -1,8 +1,6 @@
 // Takes the place of Jaeger, whose image cannot be pulled: receives OTLP over gRPC, and prints each message in base64.
-import type { Http2ServerRequest, Http2ServerResponse } from 'node:http2';
-
-const { createServer }: typeof import('node:http2') = require('node:http2');
-const { buffer }: typeof import('node:stream/consumers') = require('node:stream/consumers');
+import { createServer, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2';
+import { buffer } from 'node:stream/consumers';
 
 const FRAME_HEADER_BYTES = 5;
 
