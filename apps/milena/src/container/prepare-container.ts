@@ -3,6 +3,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { CommandFailure } from '@milena/cli-runtime';
 import type { NodeConfig } from '@milena/config';
+import { endpointText } from '@milena/model';
 import { readMetaProperties } from '@milena/raft-driver';
 import { parseTopicList, type Seed } from '@milena/seed';
 import { loadNodeConfig } from '../commands/load-node-config';
@@ -54,19 +55,39 @@ export async function formatContainer(
   for (const directory of [config.metadataDir, ...config.dataDirs]) checkWritable(directory);
   if (config.zookeeper !== undefined || config.quorum.autoFormat) return;
   const stored = readMetaProperties(storagePlatform().disk, config.metadataDir)?.clusterId;
-  const initialControllers = variables['KAFKA_INITIAL_CONTROLLERS'] || undefined;
   const isDynamic = config.roles.controller && config.quorum.voters.length === 0;
   await formatNode(config, {
     clusterId: variables['CLUSTER_ID'] || variables['KAFKA_KRAFT_CLUSTER_ID'] || (stored ?? DEFAULT_CLUSTER_ID),
     feature: [],
     ignoreFormatted: true,
-    ...(isDynamic && initialControllers !== undefined && { initialControllers }),
-    ...(isDynamic &&
-      initialControllers === undefined &&
-      isOnlyBootstrapServer(config, hostname()) && { standalone: true }),
+    ...(isDynamic && options.standalone !== true && votersOptions(config, variables, stored !== undefined)),
     ...options,
     addScram: [...(config.roles.controller ? scramUsers : []), ...(options.addScram ?? [])],
   });
+}
+
+/**
+ * The first voters of a dynamic controller. A name that resolves to this container proves nothing: the name of a scaled
+ * Compose service resolves to each replica, and each would found a quorum.
+ */
+function votersOptions(
+  config: NodeConfig,
+  variables: NodeJS.ProcessEnv,
+  isFormatted: boolean,
+): Pick<FormatOptions, 'initialControllers' | 'standalone'> {
+  const initialControllers = variables['KAFKA_INITIAL_CONTROLLERS'];
+  if (initialControllers) return { initialControllers };
+  if (isOnlyBootstrapServer(config, hostname())) return { standalone: true };
+  if (isFormatted) return { initialControllers: false };
+  const servers = config.quorum.bootstrap.map(endpointText);
+  const listener = `${config.listeners.controller?.name}://${servers[0]}`;
+  const advice = [
+    ...(servers.length === 1 ? [`if that is this container, make KAFKA_ADVERTISED_LISTENERS include ${listener}`] : []),
+    'to found a quorum of several controllers, set KAFKA_INITIAL_CONTROLLERS or KAFKA_CONTROLLER_QUORUM_VOTERS',
+    'to join a quorum, set KAFKA_STORAGE_AUTO_FORMAT=true',
+  ];
+  const problem = `controller ${config.nodeId} cannot determine whether to found or to join the quorum at ${servers.join(',')}`;
+  throw new CommandFailure(2, [problem, ...advice].join('; '));
 }
 
 /** Whether a controller's only bootstrap server is itself. One that joins another controller must not found a quorum. */
