@@ -6,6 +6,10 @@ import { printWarnings } from '../commands/print-warnings';
 export async function loadSeed(path: string | undefined): Promise<Seed> {
   try {
     const seed = parseSeed(path === undefined ? {} : await readSeedFile(path));
+    if (seed.securityOptions.length > 0) {
+      const advice = 'use milena dev --secure or the KAFKA_* variables of the image, with a file without these options';
+      throw new Error(`only milena-kafka supports ${seed.securityOptions.join(', ')}; ${advice}`);
+    }
     printWarnings(seed.packageOptions.map((name) => `${path}: the option ${name} applies only to milena-kafka`));
     return seed;
   } catch (cause) {

@@ -4,18 +4,8 @@ import { parseSchemas, type SeedSchema } from './seed-schemas';
 import { parseTopics, type SeedTopic } from './seed-topics';
 
 const BROKERS_MAX = 9;
-const PACKAGE_OPTIONS = [
-  'port',
-  'host',
-  'advertisedHost',
-  'firstBrokerId',
-  'dataDir',
-  'tls',
-  'users',
-  'acls',
-  'chaos',
-  'log',
-] as const;
+const PACKAGE_OPTIONS = ['port', 'host', 'advertisedHost', 'firstBrokerId', 'dataDir', 'chaos', 'log'] as const;
+const SECURITY_OPTIONS = ['tls', 'users', 'acls'] as const;
 
 /** The options of a development cluster that mean the same wherever it runs. */
 export interface Seed {
@@ -27,15 +17,26 @@ export interface Seed {
   /** Broker configs as `KAFKA_*` variables. */
   readonly env: Readonly<Record<string, string>>;
   readonly developmentDefaults: boolean;
-  /** The names of the given options that only `milena-kafka` applies. */
+  /** The names of the given options that only `milena-kafka` applies, and that are safe to ignore elsewhere. */
   readonly packageOptions: readonly string[];
+  /** The names of the given options that secure a cluster. Only `milena-kafka` applies them. */
+  readonly securityOptions: readonly string[];
 }
 
 /** Parses the options of `startKafka`, or the content of a seed file. Throws on the first invalid option. */
 export function parseSeed(options: unknown): Seed {
   checkPropertyNames(
     options,
-    ['topics', 'brokers', 'config', 'env', 'developmentDefaults', 'schemaRegistry', ...PACKAGE_OPTIONS],
+    [
+      'topics',
+      'brokers',
+      'config',
+      'env',
+      'developmentDefaults',
+      'schemaRegistry',
+      ...PACKAGE_OPTIONS,
+      ...SECURITY_OPTIONS,
+    ],
     'the cluster options',
   );
   const { brokers, log = 'warn' } = options;
@@ -51,6 +52,7 @@ export function parseSeed(options: unknown): Seed {
     env: textsOf('env', options.env),
     developmentDefaults: options.developmentDefaults !== false,
     packageOptions: PACKAGE_OPTIONS.filter((name) => options[name] !== undefined),
+    securityOptions: SECURITY_OPTIONS.filter((name) => options[name] !== undefined && options[name] !== false),
   };
 }
 
