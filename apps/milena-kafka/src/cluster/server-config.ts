@@ -57,13 +57,12 @@ export function serverConfig(options: KafkaOptions, security: SecurityOptions, n
     throw new Error(
       `config: ${own.join(', ')} cannot be set here; see the options firstBrokerId, port, host, advertisedHost, dataDir, tls and acls`,
     );
-  const hasPasswords = security.users.size > 0 && !security.hasClientCertificates;
   const variables = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, String(value)]));
   const entries = [
     ...entriesOf({ ...smallCluster(brokers), ...(developmentDefaults && FAST_GROUP_DEFAULTS) }),
     ...environmentEntries(withoutForeignVariables(variables)),
     ...entriesOf({
-      ...(hasPasswords && { 'sasl.enabled.mechanisms': PASSWORD_MECHANISMS.join(',') }),
+      ...(security.hasPasswords && { 'sasl.enabled.mechanisms': PASSWORD_MECHANISMS.join(',') }),
       ...config,
       ...(security.acls !== undefined && {
         'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',

@@ -53,8 +53,7 @@ async function deleteOtherAcls(cluster: Cluster): Promise<void> {
  * that restores them. Users or ACLs are left alone if their option is absent.
  */
 export async function applyUsersAndAcls(cluster: Cluster): Promise<() => Promise<void>> {
-  const { users, hasClientCertificates, acls } = cluster.security;
-  const hasPasswords = users.size > 0 && !hasClientCertificates;
+  const { hasPasswords, acls } = cluster.security;
   let credentials: object | undefined;
   async function apply(): Promise<void> {
     if (hasPasswords && cluster.image().scramCacheKey !== credentials) {

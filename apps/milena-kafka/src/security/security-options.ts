@@ -18,6 +18,8 @@ export interface SecurityOptions {
   readonly hasTls: boolean;
   /** Whether the users authenticate with certificates instead of passwords. */
   readonly hasClientCertificates: boolean;
+  /** Whether there are users who authenticate with passwords. */
+  readonly hasPasswords: boolean;
   /** Passwords by user name. */
   readonly users: ReadonlyMap<string, string>;
   /** Undefined if the cluster has no authorizer. */
@@ -37,7 +39,8 @@ export function parseSecurity({ tls = false, users: givenUsers, acls, config = {
   // With its own SASL configuration, a test has users that the option does not list.
   const known = hasOwnSasl ? undefined : ['*', ...(users.size > 0 ? users.keys() : ['ANONYMOUS'])];
   const parsed = acls?.flatMap((acl: unknown, index) => parseAcls(acl, `acls[${index}]`, known));
-  return { hasTls: tls !== false, hasClientCertificates, users, acls: parsed };
+  const hasPasswords = users.size > 0 && !hasClientCertificates;
+  return { hasTls: tls !== false, hasClientCertificates, hasPasswords, users, acls: parsed };
 }
 
 function checkedFlag(name: string, value: unknown = false): boolean {
