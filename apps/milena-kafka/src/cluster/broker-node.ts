@@ -28,6 +28,8 @@ export class BrokerNode {
   /** The log directory of the latest incarnation. */
   logs: LogDirectory | undefined;
   isDiskFull = false;
+  /** While false, the requests of clients wait. */
+  admitsClients = false;
   #port: number;
   #end: (() => Promise<void>) | undefined;
 
@@ -82,6 +84,10 @@ export class BrokerNode {
     await end?.();
   }
 
+  get #serverForClients(): BrokerServer | undefined {
+    return this.admitsClients ? this.server : undefined;
+  }
+
   #space(path: string, { server }: NodeStart): DiskSpace {
     const space = this.disk.space(path);
     const reserveBytes = diskReserveBytes(server.number('log.dir.reserve.bytes'), space.totalBytes);
@@ -101,7 +107,8 @@ export class BrokerNode {
       limits: connectionLimits(server),
       admission: new ConnectionAdmission({ listener: name, limits, logger, meter, ipThrottleMs: () => 0 }),
       handle: async (frame, connection, turn) => {
-        const broker = this.server ?? (await activity.until(() => this.server ?? 'the broker is not ready'));
+        const broker =
+          this.#serverForClients ?? (await activity.until(() => this.#serverForClients ?? 'the broker is not ready'));
         if (incarnation.isOver) return undefined;
         const close = (): void => listener.closeConnections(({ id }) => id === connection.id);
         const request = { frame, closed: connection.closed, close, broker: broker.context };

@@ -40,6 +40,8 @@ export class Cluster {
   readonly addresses: Addresses;
   readonly security: SecurityOptions;
   readonly logger: Logger;
+  /** The absolute path of `dataDir`, once it is locked. */
+  dataDirectory: string | undefined;
   readonly #controllerIncarnation = new NodeIncarnation();
   #controller: ControllerServer | undefined;
   #claim: DiskLock | undefined;
@@ -52,14 +54,15 @@ export class Cluster {
     this.logger = stderrLogger(options.log, { node: 'cluster' });
   }
 
-  /** Starts the nodes. Resolves to the security of their client listener. */
+  /** Starts the nodes, on which clients wait until `admitClients`. Resolves to the security of their client listener. */
   async start(): Promise<ClientListener> {
     const { options, addresses, security, logger, time, trueTime, activity } = this;
     const { brokers = 1, dataDir } = options;
     const server = serverConfig(options, security, CONTROLLER_ID);
     const { advertisedHost, firstBrokerId } = addresses;
     const clientListener = await createClientListener(security, { server, advertisedHost, logger });
-    const root = dataDir === undefined ? '/data' : await this.#lockDataDirectory(dataDir, brokers);
+    if (dataDir !== undefined) this.dataDirectory = await this.#lockDataDirectory(dataDir, brokers);
+    const root = this.dataDirectory ?? '/data';
     const incarnation = this.#controllerIncarnation;
     const disk = incarnation.disk(this.#newDisk(), {});
     const clusterId = readMetaProperties(disk, `${root}/node-${CONTROLLER_ID}`)?.clusterId ?? randomUuid(randomBytes);
@@ -83,6 +86,12 @@ export class Cluster {
     }
     await this.untilSettled();
     return clientListener;
+  }
+
+  /** Lets the brokers process the requests of clients. Until then, the users and ACLs may be those of an earlier start. */
+  admitClients(): void {
+    for (const broker of this.brokers) broker.admitsClients = true;
+    this.activity.notifyWaiters();
   }
 
   /** The running brokers. */

@@ -67,6 +67,7 @@ export async function startCluster(options: KafkaOptions): Promise<ServedCluster
     const faults = new InjectedFaults();
     const chaos = chaosSeed === undefined ? undefined : new ChaosMode(cluster, chaosSeed);
     cluster.requestFaults.chaos = chaos;
+    cluster.admitClients();
     const brokers = cluster.brokers.map(({ address }) => address);
     return {
       addresses: { brokers, schemaRegistryUrl: registry?.url, ...clientConfigsOf(listener, cluster.security, brokers) },
