@@ -14,7 +14,7 @@ interface BlockCodec {
   readonly release: (content: Buffer) => void;
 }
 
-/** The library functions behind a `BlockCodec`. They throw on a corrupt block. */
+/** The library functions behind a `BlockCodec`. They throw, or return no Buffer, for a corrupt block. */
 export type BlockLibrary = Omit<BlockCodec, 'split'>;
 
 function joined(contents: readonly unknown[], bytesMax: number): Decompressed {

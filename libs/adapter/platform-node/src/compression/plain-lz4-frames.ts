@@ -1,12 +1,6 @@
 import type { Codec, DecompressInto } from './codec';
-import { lz4FrameBound, UNCOMPRESSED_BLOCK_FLAG } from './lz4-frame';
+import { lz4FrameBound, PLAIN_BLOCK_BYTES_MAX, PLAIN_HEADER, UNCOMPRESSED_BLOCK_FLAG } from './lz4-frame';
 
-/**
- * The frame header that Kafka's Java client and librdkafka write, including its checksum: independent blocks of at most
- * 64 KiB, no content size, and no other checksums. Source: the LZ4 frame format, version 1.6.
- */
-const PLAIN_HEADER = Buffer.from('04224d18604082', 'hex');
-const BLOCK_BYTES_MAX = 64 * 1024;
 const LENGTH_BYTES = 4;
 
 export interface Lz4BlockLibrary {
@@ -20,13 +14,13 @@ export interface Lz4BlockLibrary {
  * write, and most blocks need a fraction of 64 KiB. The first attempt therefore allows what recent blocks have needed.
  */
 function blockDecoder({ openSizedBlock }: Lz4BlockLibrary): (block: Buffer) => Buffer {
-  const sized = Buffer.allocUnsafeSlow(LENGTH_BYTES + BLOCK_BYTES_MAX);
-  let expectedBytes = BLOCK_BYTES_MAX;
+  const sized = Buffer.allocUnsafeSlow(LENGTH_BYTES + PLAIN_BLOCK_BYTES_MAX);
+  let expectedBytes = PLAIN_BLOCK_BYTES_MAX;
   const open = (input: Buffer, outputBytes: number): Buffer => {
     sized.writeUInt32LE(outputBytes);
     const content = openSizedBlock(input);
     // Shrink slowly, because a failed attempt costs as much as clearing 64 KiB ten times.
-    expectedBytes = Math.min(BLOCK_BYTES_MAX, Math.max(2 * content.length, expectedBytes - (expectedBytes >> 8)));
+    expectedBytes = Math.min(PLAIN_BLOCK_BYTES_MAX, Math.max(2 * content.length, expectedBytes - (expectedBytes >> 8)));
     return content;
   };
   return (block) => {
@@ -35,7 +29,7 @@ function blockDecoder({ openSizedBlock }: Lz4BlockLibrary): (block: Buffer) => B
     try {
       return open(input, expectedBytes);
     } catch {
-      return open(input, BLOCK_BYTES_MAX);
+      return open(input, PLAIN_BLOCK_BYTES_MAX);
     }
   };
 }
@@ -52,7 +46,7 @@ export function withPlainLz4Frames(codec: Codec, library: Lz4BlockLibrary): Code
       const word = frame.readUInt32LE(position);
       const start = position + LENGTH_BYTES;
       position = start + (word % UNCOMPRESSED_BLOCK_FLAG);
-      if (position === start || position - start > BLOCK_BYTES_MAX) return 'corrupt';
+      if (position === start || position - start > PLAIN_BLOCK_BYTES_MAX) return 'corrupt';
       const block = frame.subarray(start, position);
       const isStored = word >= UNCOMPRESSED_BLOCK_FLAG;
       const content = isStored ? block : openBlock(block);

@@ -1,12 +1,12 @@
 import zlib from 'node:zlib';
 import { lz4Codec, snappyCodec, type BlockLibrary } from '../compression/block-codecs';
 import type { Codecs } from '../compression/codec';
-import { lz4BlockBytes, lz4FrameBound, withoutBlockChecksums } from '../compression/lz4-frame';
+import { createLz4BlockDecoder } from '../compression/lz4-block-decoder';
 import { gzipCodec, zstdCodec } from '../compression/zlib-codecs';
+import { compressLz4Frame } from './compress-lz4-frame';
+import { decompressLz4Frame } from './decompress-lz4-frame';
 
-type Work = (bytes: Buffer) => Buffer;
-
-function inPlace(open: Work, compress: Work): BlockLibrary {
+function inPlace(open: (block: Buffer) => Buffer | undefined, compress: (bytes: Buffer) => Buffer): BlockLibrary {
   return {
     openSync: (block) => open(block),
     open: async (block) => open(block),
@@ -16,8 +16,8 @@ function inPlace(open: Work, compress: Work): BlockLibrary {
 }
 
 /**
- * Codecs that run on Node.js 20 and later, on any platform. Codecs that Node.js lacks are implemented in JavaScript,
- * which verifies no frame checksums and blocks the event loop.
+ * Codecs that run on Node.js 20 and later, on any platform. Codecs that Node.js lacks are implemented in JavaScript
+ * and WebAssembly. They verify no frame checksums, and block the event loop.
  */
 export const PORTABLE_CODECS: Codecs = {
   gzip: () => gzipCodec,
@@ -26,12 +26,8 @@ export const PORTABLE_CODECS: Codecs = {
     const { compress, uncompress } = (await import('snappyjs')).default;
     return snappyCodec(inPlace(uncompress, compress));
   },
-  async lz4() {
-    const { compress, decompress } = (await import('lz4js')).default;
-    // Without an explicit size, lz4js allocates as much as the frame header claims. It also looks for the
-    // checksum of a block before the block, instead of after it.
-    const open: Work = (frame) =>
-      Buffer.from(decompress(withoutBlockChecksums(frame), (lz4FrameBound(frame) ?? 0) + lz4BlockBytes(frame)));
-    return lz4Codec(inPlace(open, (bytes) => Buffer.from(compress(bytes))));
+  lz4() {
+    const decodeBlock = createLz4BlockDecoder();
+    return lz4Codec(inPlace((frame) => decompressLz4Frame(frame, decodeBlock), compressLz4Frame));
   },
 };
