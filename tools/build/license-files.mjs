@@ -8,14 +8,6 @@ const INTRODUCTION = `Milena includes the third-party software below. The text o
 Packages that are loaded from node_modules at run time are not listed; see their own directories.`;
 /** Code generated from the protos of Google and gRPC. */
 const GENERATED = 'libs/format/proto/src/gen/{google,grpc,health}/**/*.ts';
-const ISC = `Permission to use, copy, modify, and/or distribute this software for any purpose with or without fee is hereby
-granted, provided that the above copyright notice and this permission notice appear in all copies.
-
-THE SOFTWARE IS PROVIDED "AS IS" AND THE AUTHOR DISCLAIMS ALL WARRANTIES WITH REGARD TO THIS SOFTWARE INCLUDING ALL
-IMPLIED WARRANTIES OF MERCHANTABILITY AND FITNESS. IN NO EVENT SHALL THE AUTHOR BE LIABLE FOR ANY SPECIAL, DIRECT,
-INDIRECT, OR CONSEQUENTIAL DAMAGES OR ANY DAMAGES WHATSOEVER RESULTING FROM LOSS OF USE, DATA OR PROFITS, WHETHER IN AN
-ACTION OF CONTRACT, NEGLIGENCE OR OTHER TORTIOUS ACTION, ARISING OUT OF OR IN CONNECTION WITH THE USE OR PERFORMANCE OF
-THIS SOFTWARE.`;
 
 /** @param {string[]} path relative to the repository */
 const read = (...path) => readFileSync(join(root, ...path), 'utf8');
@@ -35,11 +27,9 @@ function copyrightHeaders(files) {
  * @param {string[]} bundledFiles
  */
 function packageNotice(directory, bundledFiles) {
-  const { name, version, license, author } = JSON.parse(read(directory, 'package.json'));
+  const { name, version, license } = JSON.parse(read(directory, 'package.json'));
   const files = readdirSync(join(root, directory)).filter((file) => /^(licen[cs]e|copying|notice)/i.test(file));
   const texts = files.length > 0 ? files.sort().map((file) => read(directory, file)) : copyrightHeaders(bundledFiles);
-  // lz4js names its licence and its author in package.json only.
-  if (texts.length === 0 && license === 'ISC' && typeof author === 'string') texts.push(`Copyright (c) ${author}`, ISC);
   if (texts.length === 0 && license === 'Unlicense') texts.push('Released into the public domain.');
   if (texts.length === 0) throw new Error(`failed to find the licence text of ${name} in ${directory}`);
   return [`${name} ${version}: ${license}`, ...texts];

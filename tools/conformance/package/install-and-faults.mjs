@@ -33,8 +33,8 @@ async function checkLicenseAndVersion(project) {
   const installed = join(project, 'node_modules', 'milena-kafka');
   expect(read(installed, 'LICENSE') === read(root, 'LICENSE'), 'LICENSE differs from that of the repository');
   const notices = read(installed, 'THIRD-PARTY-NOTICES.txt');
-  // One each of: a licence file (yaml), source headers (@bufbuild/protobuf), package.json (lz4js), generated code.
-  for (const holder of ['Eemeli Aro', 'Copyright 2008 Google Inc.', 'John Chadwick', 'The gRPC Authors'])
+  // One each of: a licence file (yaml), source headers (@bufbuild/protobuf), generated code.
+  for (const holder of ['Eemeli Aro', 'Copyright 2008 Google Inc.', 'The gRPC Authors'])
     expect(notices.includes(holder), `THIRD-PARTY-NOTICES.txt lacks ${holder}`);
   const { version } = JSON.parse(read(root, 'package.json'));
   const { stdout } = await runCommand(join(project, 'node_modules', '.bin', 'milena-kafka'), ['--version']);
