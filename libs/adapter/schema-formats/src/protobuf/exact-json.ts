@@ -1,14 +1,19 @@
 import { type DescMessage, type JsonObject, type JsonValue, type Registry, ScalarType } from '@bufbuild/protobuf';
 
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-
-/** Parses the ProtoJSON of a message. A number above 2^53 in a 64-bit integer field becomes a string, and stays exact. */
+/**
+ * Parses the ProtoJSON of a message. A number above 2^53 in a 64-bit integer field becomes a string, and stays exact.
+ * Such a number needs Node.js 21 or later, whose JSON.parse reports the source text of a value.
+ */
 export function parseExactJson(message: DescMessage, text: string, registry: Registry): JsonValue {
-  const rounded = JSON.parse(text) as JsonValue;
-  const quoted = text.replace(STRING_OR_NUMBER, (token) =>
-    Math.abs(Number(token)) > Number.MAX_SAFE_INTEGER ? `"${token}"` : token,
-  );
-  if (quoted === text) return rounded;
+  let isRounded = false;
+  const quoted = JSON.parse(text, (_key, value: unknown, context?: { readonly source: string }) => {
+    if (typeof value !== 'number' || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return value;
+    if (context === undefined)
+      throw new Error(`this runtime cannot read the number ${value} exactly; put it in quotes`);
+    isRounded = true;
+    return context.source;
+  }) as JsonValue;
+  if (!isRounded) return quoted;
 
   // Only the schema tells where a string means the same as a number: in a Struct or a string field it does not.
   const merge = (type: DescMessage | undefined, plain: JsonValue, exact: JsonValue | undefined): JsonValue => {
@@ -35,7 +40,7 @@ export function parseExactJson(message: DescMessage, text: string, registry: Reg
       return merge(field?.message, value, other);
     });
   };
-  return merge(message, rounded, JSON.parse(quoted) as JsonValue);
+  return merge(message, JSON.parse(text) as JsonValue, quoted);
 }
 
 /** Like JSON.stringify, but retains the sign of -0. */
