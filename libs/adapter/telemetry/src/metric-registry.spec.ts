@@ -136,5 +136,6 @@ describe('MetricRegistry', () => {
     expect(contentType).toBe('text/plain; version=0.0.4; charset=utf-8');
     expect(text).toMatch(/^process_open_fds \d+$/m);
     expect(text).toMatch(/^nodejs_heap_size_total_bytes \d+$/m);
+    expect(text).not.toContain('nodejs_eventloop_utilization');
   });
 });

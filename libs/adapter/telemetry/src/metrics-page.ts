@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Registry } from 'prom-client';
+import type { Registry } from '@prometheus-io/client';
 import type { MetricFamily } from './metric-family';
 import type { MetricRegistry } from './metric-registry';
 
@@ -15,6 +15,9 @@ export type RenderMetrics = (names?: readonly string[]) => Promise<MetricsPage>;
 
 /** Sampling interval of the event loop delay. Each sample wakes the process. */
 const EVENT_LOOP_PRECISION_MS = 20;
+/** These would wake the process ten times a second. The client cannot disable them, so they get the longest interval. */
+const UNSAMPLED_METRICS = ['nodejs_eventloop_utilization_summary', 'nodejs_eventloop_utilization_histogram'];
+const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /** Samples that are rendered in one turn of the event loop: about 10 ms of work. */
 const SLICE_SAMPLES = 2_000;
@@ -32,16 +35,21 @@ function threadCpuMs(): number {
 
 /**
  * Creates a function that renders a registry's metrics and the process metrics (`process_*`, `nodejs_*`) in the
- * Prometheus text format. prom-client is loaded, and starts to collect process metrics, at the first scrape. A broker
- * has several samples per partition, so a large page is rendered in slices, between which requests are served.
+ * Prometheus text format. The Prometheus client is loaded, and starts to collect process metrics, at the first scrape.
+ * A broker has several samples per partition, so a large page is rendered in slices, between which requests are served.
  */
 export function createMetricsPage(registry: MetricRegistry): RenderMetrics {
   let loading: Promise<Registry> | undefined;
 
   async function loadProcessMetrics(): Promise<Registry> {
-    const { collectDefaultMetrics, Registry: PrometheusRegistry } = await import('prom-client');
+    const { collectDefaultMetrics, Registry: PrometheusRegistry } = await import('@prometheus-io/client');
     const prometheus = new PrometheusRegistry();
-    collectDefaultMetrics({ register: prometheus, eventLoopMonitoringPrecision: EVENT_LOOP_PRECISION_MS });
+    collectDefaultMetrics({
+      register: prometheus,
+      eventLoopMonitoringPrecision: EVENT_LOOP_PRECISION_MS,
+      eventLoopUtilizationTimeout: TIMER_MS_MAX,
+    });
+    for (const name of UNSAMPLED_METRICS) prometheus.removeSingleMetric(name);
     return prometheus;
   }
 
@@ -67,7 +75,7 @@ export function createMetricsPage(registry: MetricRegistry): RenderMetrics {
 
 /** Renders the samples that a family has now. */
 async function familyText(family: MetricFamily): Promise<string> {
-  const { Registry: PrometheusRegistry } = await import('prom-client');
+  const { Registry: PrometheusRegistry } = await import('@prometheus-io/client');
   const { name, help, type } = family;
   const samples = family.scrape();
   const slices: string[] = [];
@@ -75,7 +83,7 @@ async function familyText(family: MetricFamily): Promise<string> {
     if (samples.length > SLICE_SAMPLES) await setImmediate();
     const values = samples.slice(from, from + SLICE_SAMPLES);
     const renderer = new PrometheusRegistry();
-    // prom-client's own metric types hash the labels on every update, so it gets only the samples.
+    // The client's own metric types hash the labels on every update, so it gets only the samples.
     renderer.registerMetric({ name, help, type, get: () => Promise.resolve({ name, help, type, values }) } as never);
     const text = await renderer.getSingleMetricAsString(name);
     slices.push(from === 0 ? text : text.replace(/^# HELP .*\n# TYPE .*\n/, ''));
