@@ -77,7 +77,7 @@ const CHANGES = [
 ];
 
 /** Stands in for tools/runtime/exec.mjs, through which every task starts its tool. */
-const LOGGING_EXEC = `
+const LOGGING_EXEC = `// @ts-nocheck
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, writeFileSync } from 'node:fs';
 const [script, ...args] = process.argv.slice(2);

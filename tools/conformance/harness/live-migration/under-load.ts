@@ -5,7 +5,7 @@ import { reservePort } from '../properties.ts';
 import { startZookeeperMode } from '../zookeeper-mode.ts';
 import { DENIED_USER_JAAS } from './denied-user.ts';
 import { createMetadataChanges } from './metadata-changes.ts';
-import { CONTROLLER_IDS, Operator, PAGE } from './operator.ts';
+import { CONTROLLER_IDS, Operator } from './operator.ts';
 import { startWorkload } from './workload.ts';
 
 /** What a scenario of `migrateUnderLoad` gets. */
