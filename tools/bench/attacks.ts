@@ -12,7 +12,7 @@ import { unmet } from '../conformance/harness/prerequisites.ts';
 import { median } from '../conformance/harness/process.ts';
 import { startSecuredNode } from '../conformance/harness/secured/secured-node.ts';
 import { makeSecurityDirectory, type SecurityDirectory } from '../conformance/harness/secured/security-directory.ts';
-import { produce } from './compare/loads.ts';
+import { produceLoad } from './compare/loads.ts';
 import { Peer } from './compare/peers.ts';
 import { attacks, type Attack } from './attacks/attacks.ts';
 import type { Measured } from './compare/rounds.ts';
@@ -50,13 +50,13 @@ async function measure(name: string, directory: SecurityDirectory) {
   try {
     const clientKeys = Object.entries(directory.admin).map((each) => each.join('='));
     const peer = new Peer('Milena', { bootstrap: node.at.CLIENTS, pids: [node.pid], clientKeys });
-    await produce(peer, 'steady', { count: 20_000, set: ['batch.num.messages=1'] });
-    await produce(peer, 'own', { count: 1 });
+    await produceLoad(peer, 'steady', { count: 20_000, set: ['batch.num.messages=1'] });
+    await produceLoad(peer, 'own', { count: 1 });
     const login = await hostileUser(node, directory, attacks[name]!);
     // SCHED_IDLE yields the CPU at once, as if the attacker had its own machine; `nice` would hold it for milliseconds.
     const child = spawn('chrt', ['--idle', '0', ...attacks[name]!.argv(login)]);
     const count = text(child.stdout);
-    const load = produce(peer, 'steady', { count: seconds * rate, set: steadily });
+    const load = produceLoad(peer, 'steady', { count: seconds * rate, set: steadily });
     const { p50, p99, p999 } = await load.finally(() => child.kill());
     const tries = Number.parseInt(await count);
     if (!(tries > 0) && name !== 'none') throw new Error(`the attacker made no try: ${name}`);

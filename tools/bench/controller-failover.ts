@@ -39,8 +39,7 @@ export async function run(print: Note) {
   const { clusterId } = await milenaJson('quorum', 'describe', '--bootstrap-controller', listeners.join());
   const outside = await startOutside(clusterId, listeners);
   try {
-    cluster.signal('broker', 1, 'SIGTERM');
-    await cluster.exited('broker', 1, 20_000);
+    await cluster.terminate('broker', 1, 20_000);
     await outside.run('brokers', { count: 3 });
     if (partitions > 0) await outside.run('load', { partitions, width });
     for (const how of disturbances) {

@@ -30,16 +30,12 @@ interface Bench extends Quorum {
 const residentMiB = (pid: number) =>
   Number(capture(/VmRSS:\s+(\d+) kB/, readFileSync(`/proc/${pid}/status`, 'utf8'))) / 1024;
 
-async function isReady(cluster: Cluster, role: ProcessRole, id: number) {
-  return (await fetch(`http://${cluster.monitor(role, id)}/readyz`).catch(() => undefined))?.ok === true;
-}
-
 /** Milliseconds until a process that was started just now is ready. */
 async function readyAfter(cluster: Cluster, role: ProcessRole, id: number) {
   const started = performance.now();
   await until(`${role} ${id} to be ready`, 120_000, () => {
     if (!cluster.isAlive(role, id)) throw new Error(`${role} ${id} has ended\n${cluster.recentLog()}`);
-    return isReady(cluster, role, id);
+    return cluster.reportsReady(role, id);
   });
   return performance.now() - started;
 }
@@ -82,11 +78,10 @@ export async function run(print: Note) {
       broker: await liveBytes(cluster.pid('broker', 1)),
     };
     // The real broker is assigned no replicas while it is stopped.
-    cluster.signal('broker', 1, 'SIGTERM');
-    await cluster.exited('broker', 1, 20_000);
+    await cluster.terminate('broker', 1, 20_000);
     await outside.run('brokers', { count: brokers });
     await load(bench);
-    await failOver(bench);
+    await measureFailovers(bench);
     await startBroker(bench);
     await weigh(bench, empty);
     await loseBrokers(bench);
@@ -109,7 +104,7 @@ async function load(bench: Bench) {
   listen(bench);
 }
 
-async function failOver(bench: Bench) {
+async function measureFailovers(bench: Bench) {
   const { cluster, print } = bench;
   const restarts = [];
   for (const how of disturbances) {

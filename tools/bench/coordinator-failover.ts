@@ -27,7 +27,7 @@ function memory(cluster: Cluster) {
 }
 
 /** Kills the coordinator and returns the ms until another broker responds. */
-async function failOver(cluster: Cluster, brokers: Brokers, round: number) {
+async function killCoordinator(cluster: Cluster, brokers: Brokers, round: number) {
   const coordinator = await brokers.coordinator();
   const others = cluster.ids('broker').filter((id) => id !== coordinator);
   await Promise.all(others.map((id) => brokers.at(id).request('ApiVersions', 0)));
@@ -69,7 +69,7 @@ export async function run(print: Note) {
     const tookMs = [];
     for (let round = 0; round < rounds; round += 1) {
       await delay(20_000); // lets a restarted broker load its state
-      tookMs.push(await failOver(cluster, brokers, round));
+      tookMs.push(await killCoordinator(cluster, brokers, round));
     }
     print(`killed: ${spread(tookMs)}; memory ${memory(cluster).join(', ')}`);
     print(`all killed and started again: ${await startAgain(cluster, brokers, [])} ms`);

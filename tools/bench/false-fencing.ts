@@ -8,7 +8,7 @@ import { availableParallelism, cpus, loadavg } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../conformance/harness/case-context.ts';
 import { startLoad } from '../conformance/harness/clients/load.ts';
-import { milenaJson, type Cluster } from '../conformance/harness/cluster.ts';
+import { createTopic, type Cluster } from '../conformance/harness/cluster.ts';
 import { startCombinedNodes } from '../conformance/harness/combined-nodes.ts';
 import { fencingMetrics, untilFastFencingAllowed } from '../conformance/harness/hung-brokers.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
@@ -56,8 +56,7 @@ export async function run(print: Note) {
   const busyLoops = [];
   let load;
   try {
-    const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
-    await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
+    await createTopic(bootstrap, topic, { partitions, replicas: 3 });
     load = await startLoad({
       bootstrap,
       topic,

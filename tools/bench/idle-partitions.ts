@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../conformance/harness/case-context.ts';
-import { milenaJson } from '../conformance/harness/cluster.ts';
+import { createTopic } from '../conformance/harness/cluster.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { acknowledged } from './compare/loads.ts';
 import { startMilena } from './compare/peers.ts';
@@ -17,8 +17,8 @@ export async function run(print: Note) {
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const peer = await startMilena(3);
   try {
-    const shape = ['--partitions', `${partitions}`, '--replication-factor', '3', '--bootstrap-server', peer.bootstrap];
-    for (let index = 0; index < topics; index += 1) await milenaJson('topic', 'create', `idle-${index}`, ...shape);
+    for (let index = 0; index < topics; index += 1)
+      await createTopic(peer.bootstrap, `idle-${index}`, { partitions, replicas: 3 });
     await delay(settleSeconds * 1e3);
     const before = peer.cpuSeconds;
     await delay(idleSeconds * 1e3);

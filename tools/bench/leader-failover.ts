@@ -6,7 +6,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../conformance/harness/case-context.ts';
 import { startLoad } from '../conformance/harness/clients/load.ts';
-import { milenaJson, type Cluster } from '../conformance/harness/cluster.ts';
+import { createTopic, type Cluster } from '../conformance/harness/cluster.ts';
 import { startCombinedNodes } from '../conformance/harness/combined-nodes.ts';
 import { electPreferredLeaders, failLeader } from '../conformance/harness/fail-leader.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
@@ -46,8 +46,7 @@ async function measureAcks(acks: string, print: Note) {
   const { bootstrap } = cluster;
   let load;
   try {
-    const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
-    await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
+    await createTopic(bootstrap, topic, { partitions, replicas: 3 });
     const set = { acks, 'enable.idempotence': acks === 'all', 'socket.timeout.ms': 1_000, 'request.timeout.ms': 1_000 };
     load = await startLoad({ bootstrap, topic, partitions, rate: 150, set, directory: cluster.data });
     for (const signal of ['SIGKILL', 'SIGSTOP'] as const)

@@ -10,9 +10,10 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { startApacheZookeeper } from '../conformance/harness/apache-zookeeper.ts';
 import type { Note } from '../conformance/harness/case-context.ts';
+import { nodeProperties, staticQuorum } from '../conformance/harness/node-properties.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
-import { expect, run as runCommand, spread, until } from '../conformance/harness/process.ts';
-import { reservePort, writeProperties } from '../conformance/harness/properties.ts';
+import { expect, spread, until } from '../conformance/harness/process.ts';
+import { reservePort, writeProperties, type Properties } from '../conformance/harness/properties.ts';
 import { temporaryDirectory } from '../conformance/harness/temporary-directory.ts';
 import { openClusterZnodes, type ClusterZnodes } from './migration-load/cluster-znodes.ts';
 import { kafkaController } from './migration-load/kafka-controller.ts';
@@ -28,9 +29,8 @@ export const title = `load of ${partitions} partitions from ZooKeeper, ${width} 
 /** How to run a controller that migrates a cluster. */
 export interface MigrationController {
   name: string;
-  program: string;
-  formatArgs: (config: string, clusterId: string) => string[];
-  startArgs: (config: string) => string[];
+  format: (config: string, clusterId: string) => Promise<unknown>;
+  command: (config: string) => string[];
   /** Part of the log line that reports the committed load. */
   loadedMessage: string;
   partitionsIn: (line: string) => number;
@@ -38,18 +38,16 @@ export interface MigrationController {
 }
 
 function controllerProperties({ port, directory, zookeeper }: { port: number; directory: string; zookeeper: string }) {
+  const node = { id: 3000, listeners: { CONTROLLER: `127.0.0.1:${port}` } };
   return {
-    'process.roles': 'controller',
-    'node.id': '3000',
-    listeners: `CONTROLLER://127.0.0.1:${port}`,
-    'controller.listener.names': 'CONTROLLER',
-    'controller.quorum.voters': `3000@127.0.0.1:${port}`,
+    ...nodeProperties({ roles: ['controller'], ...node }),
+    ...staticQuorum([node]),
     'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,INTERNAL:PLAINTEXT',
     'inter.broker.listener.name': 'INTERNAL',
     'log.dirs': join(directory, 'metadata'),
     'zookeeper.metadata.migration.enable': 'true',
     'zookeeper.connect': zookeeper,
-  };
+  } satisfies Properties;
 }
 
 /** Migrates the cluster with a new controller, and kills it as soon as the load is committed. Returns milliseconds. */
@@ -58,8 +56,9 @@ async function timeLoad(controller: MigrationController, cluster: ClusterZnodes)
   const port = await reservePort();
   const config = join(directory, 'controller.properties');
   writeProperties(config, controllerProperties({ port, directory, zookeeper: cluster.address }));
-  await runCommand(controller.program, controller.formatArgs(config, cluster.id), { timeoutMs: withinMs });
-  const child = spawn(controller.program, controller.startArgs(config), { stdio: ['ignore', 'pipe', 'pipe'] });
+  await controller.format(config, cluster.id);
+  const [program, ...args] = controller.command(config);
+  const child = spawn(program!, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   const exited = once(child, 'exit');
   let loaded: { line: string; atMs: number } | undefined;
   let log = '';

@@ -2,11 +2,12 @@
 // command that starts Karapace.
 import { performance } from 'node:perf_hooks';
 import type { Note } from '../conformance/harness/case-context.ts';
+import { produce } from '../conformance/harness/clients/kcat.ts';
 import { startCluster, type Cluster } from '../conformance/harness/cluster.ts';
 import { footprint } from '../conformance/harness/footprint.ts';
 import { startKarapace } from '../conformance/harness/karapace.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
-import { median, run as runCommand } from '../conformance/harness/process.ts';
+import { median } from '../conformance/harness/process.ts';
 import { registryUrls } from '../conformance/harness/schema-registry.ts';
 import { printFigures, runRounds, type Measured } from './compare/rounds.ts';
 import type { Figures } from './compare/workloads.ts';
@@ -51,8 +52,8 @@ function fillTopic(bootstrap: string) {
     return `${JSON.stringify(key)}\t${JSON.stringify(value)}\n`;
   });
   // A registry writes each record as a batch of its own.
-  const args = ['-b', bootstrap, '-P', '-t', '_schemas', '-K', '\t', '-X', 'batch.num.messages=1'];
-  return runCommand('kcat', [...args, '-X', 'enable.idempotence=true'], { input: lines.join(''), timeoutMs: 300_000 });
+  const settings = ['batch.num.messages=1', 'enable.idempotence=true'];
+  return produce(bootstrap, '_schemas', lines.join(''), { settings, flags: ['-K', '\t'], timeoutMs: 300_000 });
 }
 
 interface Registry {

@@ -38,7 +38,11 @@ async function total(cluster: Cluster, name: string, labels = {}) {
   return pages.reduce((sum, { text }) => sum + (valueOf(text, name, labels) ?? 0), 0);
 }
 
-async function produce(cluster: Cluster, topic: string, { count, settings }: { count: number; settings: string[] }) {
+async function measureProduce(
+  cluster: Cluster,
+  topic: string,
+  { count, settings }: { count: number; settings: string[] },
+) {
   const all = ['acks=all', 'enable.idempotence=true', 'socket.nagle.disable=true', 'linger.ms=5', ...settings];
   const args = ['produce', cluster.bootstrap, topic, `${RECORD_BYTES}`, `${count}`, ...all];
   const figures: ClientFigures = JSON.parse((await runCommand(recordClient(), args, { timeoutMs: 120_000 })).stdout);
@@ -50,13 +54,13 @@ const uploadedBytes = (cluster: Cluster) => total(cluster, 'kafka_server_brokert
 
 /** Produces at a fixed rate; a latency counts from the time at which the record was due. Then waits for the uploads. */
 async function round(cluster: Cluster, topic: string) {
-  await produce(cluster, topic, { count: RECORDS_PER_SECOND * BACKLOG_SECONDS, settings: [] });
+  await measureProduce(cluster, topic, { count: RECORDS_PER_SECOND * BACKLOG_SECONDS, settings: [] });
   const cpuSeconds = () =>
     cluster.ids('broker').reduce((sum, id) => sum + processSeconds(cluster.pid('broker', id)), 0);
   const uploadedBefore = await uploadedBytes(cluster);
   const cpuBefore = cpuSeconds();
   const count = RECORDS_PER_SECOND * ROUND_SECONDS;
-  const { p50, p99 } = await produce(cluster, topic, { count, settings: [`rate=${RECORDS_PER_SECOND}`] });
+  const { p50, p99 } = await measureProduce(cluster, topic, { count, settings: [`rate=${RECORDS_PER_SECOND}`] });
   const cpu = (cpuSeconds() - cpuBefore) / ((count * RECORD_BYTES) / 1e9);
   const uploadedShare = ((await uploadedBytes(cluster)) - uploadedBefore) / (count * RECORD_BYTES);
   const lag = () => total(cluster, 'kafka_server_brokertopicmetrics_remotecopylagbytes');

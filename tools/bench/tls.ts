@@ -1,7 +1,7 @@
 // What TLS costs: one broker of each kind with two listeners, the same load through both in turns, by librdkafka and by Java.
 import type { Note } from '../conformance/harness/case-context.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
-import { reservePort, withListener } from '../conformance/harness/properties.ts';
+import { freeAddress, withListener } from '../conformance/harness/properties.ts';
 import { makeSecurityDirectory, type SecurityDirectory } from '../conformance/harness/secured/security-directory.ts';
 import { singleByJava } from './compare/java-loads.ts';
 import { single } from './compare/loads.ts';
@@ -12,7 +12,7 @@ import type { Figures } from './compare/workloads.ts';
 export const title = 'produce and consume with and without TLS, Apache Kafka beside Milena';
 
 async function bothWays(start: StartPeer, directory: SecurityDirectory) {
-  const address = `127.0.0.1:${await reservePort()}`;
+  const address = await freeAddress();
   const listener = { name: 'SSL', protocol: 'SSL', address };
   const plain = await start(1, (keys) => ({ ...settings(1), ...directory.stores, ...withListener(keys, listener) }));
   const clientKeys = [

@@ -7,7 +7,7 @@ import { startCluster } from '../conformance/harness/cluster.ts';
 import { portOf } from '../conformance/harness/port-of.ts';
 import { unmet } from '../conformance/harness/prerequisites.ts';
 import { median } from '../conformance/harness/process.ts';
-import { produce, withTopic } from './compare/loads.ts';
+import { produceLoad, withTopic } from './compare/loads.ts';
 import { Peer, settings } from './compare/peers.ts';
 import { printFigures, runRounds } from './compare/rounds.ts';
 import type { Figures } from './compare/workloads.ts';
@@ -37,7 +37,7 @@ async function startPeer(name: string, endpoint: string | undefined) {
 
 const loadOf = (count: number) => (peer: Peer) =>
   withTopic(peer, {}, async (topic) => {
-    const { seconds, cpu } = await produce(peer, topic, { size: 100, count, set: smallBatches });
+    const { seconds, cpu } = await produceLoad(peer, topic, { size: 100, count, set: smallBatches });
     return { 'records/s': count / seconds, 'broker CPU, µs per record': (1e6 * cpu) / count };
   });
 

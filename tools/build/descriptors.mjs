@@ -30,7 +30,7 @@ export async function encodeDescriptorSet(modules) {
   });
   /** @type {{ modules: Record<string, AnyDesc>[] }} */
   const loaded = { modules: [] };
-  compileFunction(outputFiles.map(({ text }) => text).join(''), ['exports'])(loaded);
+  compileFunction(outputFiles.map(({ text }) => text).join(''), ['exports']).call(undefined, loaded);
 
   // A registry can be created from the set only if every file comes after its imports.
   /** @type {Set<DescFile>} */

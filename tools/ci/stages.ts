@@ -28,9 +28,9 @@ function conformance(name: string | number, options: (elapsedSeconds: number) =>
   };
 }
 
-const endurance = (minutes: number): Stage => ({
-  name: 'endurance',
-  steps: [systemPackages, { command: `npm run -s endurance -- --minutes ${minutes} --seed ${commitNumber()}` }],
+const endurance = (name: string, options: string): Stage => ({
+  name,
+  steps: [systemPackages, { command: `npm run -s endurance -- ${options} --seed ${commitNumber()}` }],
 });
 
 const quick: Stage = {
@@ -76,7 +76,7 @@ export function gateStages(): Stage[] {
       ],
     },
     { name: 'core-conformance', steps: [systemPackages, conformance('core', () => '--tier core')] },
-    endurance(2),
+    endurance('endurance', '--minutes 2'),
     {
       name: 'other-conformance',
       steps: [conformance('rotation', (elapsed) => `--tier rotation --seconds ${rotationSeconds(elapsed)}`)],
@@ -120,7 +120,8 @@ export function fullStages(): Stage[] {
       ],
     })),
     // On two cores, a schedule takes twice as long as planned.
-    endurance(30),
+    endurance('endurance', '--minutes 30'),
+    endurance('endurance-high-throughput', '--minutes 30 --variant high-throughput'),
     {
       name: 'cpu-cost',
       steps: [systemPackages, { command: `npm run -s bench -- cpu --against ${lastRelease()} --check` }],

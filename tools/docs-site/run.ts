@@ -63,7 +63,7 @@ const { status } = spawnSync(process.execPath, ['node_modules/vitepress/bin/vite
 if (status !== 0) process.exit(1);
 
 if (!options.build) {
-  const { url } = await serveSite(outDir, { base, port: Number(options.port) }).catch((error) =>
+  const { url } = await serveSite(outDir, { base, port: Number(options.port) }).catch((error: Error) =>
     fail(`failed to serve the site: ${error.message}. Choose another port: npm run docs -- --port PORT`, 1),
   );
   console.log(`The manual is at ${url} (Ctrl-C stops the server)`);

@@ -1,4 +1,5 @@
 // Everything that the clients and the runner have seen, in the order of arrival. The checks and the report read only this.
+import type { Drawn } from './schedule.ts';
 
 interface Partition {
   topic: string;
@@ -15,6 +16,22 @@ interface RecordAt extends Position {
   sequence: number;
   sentAt: number;
 }
+
+/** What the runner has observed of a fault. checks/check-effects.ts says what each observation must show. */
+export type Effect =
+  /** Of the `found` processes that the fault was meant for, `running` have not ended, or not stopped. */
+  | { of: 'exit' | 'pause'; expected: number; found: number; running: number }
+  /** The packets that one direction of a cut has discarded, or how often a slow link has held one back. */
+  | { of: 'cut' | 'delay'; packets: number }
+  /** How a write to the volume has ended: with an error code, `done`, or not at all (`pending`). */
+  | { of: 'failed-disk' | 'frozen-disk' | 'full-disk'; write: string }
+  /** The size of the segment files. */
+  | { of: 'empty-disk'; bytesBefore: number; bytesAfter: number }
+  | { of: 'bit-flip'; changedBits: number }
+  /** How far the clock of the service is ahead, and how many of its processes lack the library that moves it. */
+  | { of: 'clock'; wantedSeconds: number; seconds: number; processesWithout: number }
+  /** How a request to the object store has ended: with an S3 error code, `disconnected`, or not at all (`pending`). */
+  | { of: 'store'; how: Drawn<'store-fault'>['how'] | 'killed'; response: string; ms: number };
 
 /** The further fields of each type of entry. */
 interface FieldsByType {
@@ -56,6 +73,8 @@ interface FieldsByType {
   failover: { brokerId: number; hasAcks1: boolean; fencedMs: number; ms: number };
   /** Brokers outlived their supervisor by `ms`. */
   orphans: { ms: number; wasKilled: boolean };
+  /** The runner has looked whether a fault has taken effect on a node or on the object store. */
+  effect: Effect;
   /** The resources that a node uses. */
   sample: { role: string; processCount: number; memoryBytes: number; descriptors: number; diskBytes: number };
   /** Something happened that must never happen. */

@@ -4,15 +4,18 @@ import { spawnSync } from 'node:child_process';
 import { openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkCoordination } from './checks/check-coordination.ts';
+import { checkEffects } from './checks/check-effects.ts';
 import { checkMachines } from './checks/check-machines.ts';
 import { checkMaintenance } from './checks/check-maintenance.ts';
 import { checkQuietPeriods } from './checks/check-quiet-periods.ts';
 import { checkDelivery, checkRecords } from './checks/check-records.ts';
 import { checkReplicas } from './checks/check-replicas.ts';
+import { checkThroughput } from './checks/check-throughput.ts';
 import { checkTiering } from './checks/check-tiering.ts';
 import type { Finding } from './checks/finding.ts';
 import { longestPauses } from './checks/longest-pauses.ts';
 import { startClients, startObservers } from './clients/start-clients.ts';
+import { VARIANTS } from './clients/workload.ts';
 import { apacheKafkaSystem } from './cluster/apache-kafka.ts';
 import { startCluster, type Cluster } from './cluster/cluster.ts';
 import { milenaSystem } from './cluster/milena.ts';
@@ -24,12 +27,13 @@ import { deniedConnections } from '../conformance/harness/hosts/network.ts';
 import { clock } from './report/chart.ts';
 import { reportPage } from './report/report-page.ts';
 import { runStep, waitForClients, type Period, type Run } from './run-step.ts';
-import type { IsolatedOptions } from './run.ts';
+import type { IsolatedOptions, IsolatedResult } from './run.ts';
 import { RECOVERY_TIMEOUT_MS, sleepSeconds, waitFor } from './wait-for.ts';
 
 const options: IsolatedOptions = JSON.parse(process.argv[2]!);
 const { release, steps, stopAfterMinutes = Infinity, directory, out } = options;
-const system = options.system === 'kafka' ? apacheKafkaSystem : milenaSystem(release);
+const variant = VARIANTS[options.variant]!;
+const system = options.system === 'kafka' ? apacheKafkaSystem : milenaSystem(release, variant.brokersPerMachine);
 const historyFile = openSync(join(out, 'history.ndjson'), 'w');
 const history = new History((entry) => writeSync(historyFile, `${JSON.stringify(entry)}\n`));
 const timeline: Period[] = [];
@@ -73,7 +77,11 @@ async function audit({ cluster, clients, links }: StartedRun) {
   for (const node of cluster.nodes) node.signal('SIGSTOP');
   await sleepSeconds(0.5);
   const tiering = cluster.store === undefined ? [] : checkTiering(cluster, history, await cluster.store.objects());
-  return [...checkReplicas(cluster), ...checkMaintenance(cluster.withRole('controller'), history), ...tiering];
+  return [
+    ...checkReplicas(cluster, variant.topics),
+    ...checkMaintenance(cluster.withRole('controller'), history),
+    ...tiering,
+  ];
 }
 
 /** The firewall has denied nothing, and every node that can has exported spans. */
@@ -111,11 +119,11 @@ async function exercise() {
   const exporters = await startTraceCollector();
   print(`starting ${system.name}`);
   const cluster = await startCluster({ system, cliCommand: release.cli!.command, directory, history, logs });
-  await cluster.operator.setUpApplication(system);
-  startObservers({ cluster, history, logs });
+  await cluster.operator.setUpApplication(system, variant.topics);
+  startObservers({ cluster, variant, history, logs });
   const links = system.isMilena ? await startMirrorLinks({ cluster, history, logs }) : undefined;
   print('starting the clients');
-  const clients = startClients({ cluster, history, logs });
+  const clients = startClients({ cluster, variant, history, logs });
   clients.flows.push(...(links?.flows ?? []));
   const run = { cluster, history, timeline, print, clients, links };
   try {
@@ -132,6 +140,7 @@ async function exercise() {
 function conclude(clusterFindings: Finding[]) {
   const { counts, findings: recordFindings } = checkRecords(history, timeline);
   const machines = checkMachines(history);
+  const throughput = checkThroughput(history, timeline, variant);
   const findings = [
     ...history
       .of('violation')
@@ -142,23 +151,29 @@ function conclude(clusterFindings: Finding[]) {
     ...machines.findings,
     ...checkCoordination(history, timeline),
     ...checkQuietPeriods(history, timeline),
+    ...checkEffects(history, timeline),
+    ...throughput.findings,
   ];
   const pauses = longestPauses(history);
   const describePause = (pause: (typeof pauses)[number] | undefined) =>
     pause === undefined ? '-' : `${(pause.ms / 1000).toFixed(1)} s (${pause.flow})`;
   const figures = {
+    'steps with faults': timeline.filter(({ type }) => type === 'fault').length,
+    'observed effects of faults': history.of('effect').length,
     'acknowledged records': counts.acknowledged,
     'lost with acks=all': counts.lost,
     'lost with acks=1': counts.lostAcks1,
     'duplicates with idempotence': counts.duplicated,
     'duplicates with acks=1': counts.duplicatedAcks1,
     ...machines.figures,
+    ...throughput.figures,
     'longest pause of a producer': describePause(pauses.find(({ flow }) => flow.includes(' writes '))),
     'longest pause of any client': describePause(pauses[0]),
   };
   const page = join(out, 'report.html');
   const { command } = options;
   writeFileSync(page, reportPage({ systemName: system.name, command, findings, figures, pauses, history, timeline }));
+  writeFileSync(options.resultFile, JSON.stringify({ figures, findings } satisfies IsolatedResult));
   for (const [label, value] of Object.entries(figures)) console.log(`${label}: ${value}`);
   for (const { message } of findings) console.log(`FAILED: ${message}`);
   console.log(`${findings.length === 0 ? 'Passed' : 'Failed'}. Report: ${page}\nTo repeat the schedule: ${command}`);

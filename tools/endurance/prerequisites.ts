@@ -7,6 +7,7 @@ import { run } from '../conformance/harness/process.ts';
 const JAVA = join(import.meta.dirname, 'clients', 'java');
 const POM = join(JAVA, 'pom.xml');
 const CLOCK_SOURCE = join(import.meta.dirname, 'hosts', 'clock-offset.c');
+const PACKETS_SOURCE = join(import.meta.dirname, 'hosts', 'send-packets.c');
 const javaSources = readdirSync(JAVA)
   .filter((name) => name.endsWith('.java'))
   .map((name) => join(JAVA, name));
@@ -15,11 +16,14 @@ const contents = (paths: string[]) => paths.map((path) => readFileSync(path, 'ut
 const jars = cached('endurance-jars', ...contents([POM]));
 const classes = cached('endurance-classes', ...contents([POM, ...javaSources]));
 const clock = cached('clock-offset', ...contents([CLOCK_SOURCE]));
+const packets = cached('send-packets', ...contents([PACKETS_SOURCE]));
 
 /** Class path of the Java clients, and of Apache Kafka with a logger. */
 export const javaClassPath = `${classes}:${join(jars, '*')}`;
 /** Path of the LD_PRELOAD library that moves the clock of a host. */
 export const clockOffsetLibrary = join(clock, 'clock-offset.so');
+/** Path of the program of hosts/send-packets.c. */
+export const sendPacketsProgram = join(packets, 'send-packets');
 
 /** The Debian package of each program that the test runs. */
 const PACKAGES = {
@@ -46,7 +50,10 @@ export async function installPrerequisites() {
   if (problem !== undefined) return problem;
   await once(jars, (into) => copyDependencies(POM, into));
   await once(classes, (into) => run('javac', ['-proc:none', '-cp', join(jars, '*'), '-d', into, ...javaSources]));
-  const flags = ['-O2', '-Wall', '-Wextra', '-Werror', '-shared', '-fPIC'];
-  await once(clock, (into) => run('cc', [...flags, '-o', join(into, 'clock-offset.so'), CLOCK_SOURCE, '-ldl']));
+  const flags = ['-O2', '-Wall', '-Wextra', '-Werror'];
+  await once(clock, (into) =>
+    run('cc', [...flags, '-shared', '-fPIC', '-o', join(into, 'clock-offset.so'), CLOCK_SOURCE, '-ldl']),
+  );
+  await once(packets, (into) => run('cc', [...flags, '-o', join(into, 'send-packets'), PACKETS_SOURCE]));
   return undefined;
 }

@@ -3,7 +3,7 @@ import { ACKS_1_TOPIC, PAUSE_MS, QUIET_PAUSE_MS } from './clients/workload.ts';
 import type { Cluster, PartitionState } from './cluster/cluster.ts';
 import type { Node } from './cluster/node.ts';
 import { EVENTS, isolatedBrokerIds, partitionsAtRisk, type PlacedEvent } from './events/events.ts';
-import { DISTURBANCES, type History, type Entry } from './history.ts';
+import { DISTURBANCES, type Effect, type History, type Entry } from './history.ts';
 import { describeEvent, type Event, type Step } from './schedule.ts';
 import { sleepSeconds, waitFor } from './wait-for.ts';
 
@@ -21,6 +21,8 @@ export interface Period {
   isolatedBrokerIds?: number[];
   /** Whether the only event is a cut between nodes, which leaves the clients connected. */
   keepsClients?: boolean;
+  /** What must have been observed by `healedAt`. Without a `node`, any node will do. */
+  effects?: { of: Effect['of']; node?: string | undefined }[];
   notes: string[];
 }
 export interface Run {
@@ -108,7 +110,9 @@ async function electPreferredLeaders(run: Run) {
 async function runEvents(run: Run, planned: Event[]) {
   const { cluster, history, print } = run;
   const applies = ({ kind, target, node }: PlacedEvent) =>
-    (cluster.system.isMilena || !EVENTS[kind].isMilenaOnly) && (target === undefined || node !== undefined);
+    (cluster.system.isMilena || !EVENTS[kind].isMilenaOnly) &&
+    (cluster.system.brokersPerMachine > 1 || !EVENTS[kind].needsSupervisor) &&
+    (target === undefined || node !== undefined);
   const events = (await withNodes(cluster, planned)).filter(applies);
   if (events.length === 0) return print(`skipped, as it does not apply: ${planned.map(describeEvent).join('; ')}`);
   const describe = ({ node, target, brokerIds, brokerIndex, ...event }: PlacedEvent) =>
@@ -121,6 +125,7 @@ async function runEvents(run: Run, planned: Event[]) {
   await during(run, { type: 'fault', title: events.map(describe).join('; '), mayLoseAcks1In }, async (period) => {
     period.isolatedBrokerIds = events.flatMap((event) => isolatedBrokerIds(cluster, event));
     period.keepsClients = events.length === 1 && events[0]!.peers === 'nodes';
+    period.effects = events.flatMap(({ kind, node }) => EVENTS[kind].effects.map((of) => ({ of, node: node?.name })));
     const note = (text: string) => {
       period.notes.push(text);
       print(`  ${text}`);

@@ -2,16 +2,22 @@
 // (docs/internals/endurance.md).
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { SERVICES } from '../build/services.ts';
+import { beginLongRun } from '../ci/long-runs.ts';
 import { buildArchives, unpackArchives, type Release } from '../conformance/harness/archives.ts';
 import { root } from '../conformance/harness/cluster.ts';
 import { messageOf } from '../conformance/harness/message-of.ts';
 import { temporaryDirectory } from '../conformance/harness/temporary-directory.ts';
+import type { Finding } from './checks/finding.ts';
+import { VARIANTS } from './clients/workload.ts';
 import { installPrerequisites } from './prerequisites.ts';
 import { describeEvent, EVENT_KINDS, isKind, planSchedule, type Step } from './schedule.ts';
+
+/** The result of a run of at least this planned length is recorded, however early it fails. The gate plans less. */
+const LONG_RUN_MINUTES = 10;
 
 const USAGE = `Usage: npm run endurance -- [options]
 
@@ -21,13 +27,15 @@ Runs real clients against a secured cluster while faults happen, and checks thei
   --stop-after N   after N real minutes, skip to the last quiet period and the audit
   --seed S         selects the schedule (default: random)
   --system NAME    milena (default), or kafka for Apache Kafka 4.4
+  --variant NAME   default, or high-throughput for one broker on each machine and 5 MB/s
   --only KIND      only events of this kind; may be repeated
   --archives DIR   test these release archives instead of building the checkout
-  --out DIR        for the report, the history and the logs (default: dist/endurance/SYSTEM-SEED)
+  --out DIR        for the report, the history and the logs (default: dist/endurance/SYSTEM[-VARIANT]-SEED)
   --list           print the schedule instead of running it
 
 Kinds of event: ${EVENT_KINDS.join(', ')}
 
+A run of ${LONG_RUN_MINUTES} minutes or more appends its result to docs/internals/long-runs.ndjson.
 Exit code: 0 if all checks pass, 1 if one fails, 2 if the test cannot run.
 Example: npm run endurance -- --minutes 10 --seed 1`;
 
@@ -51,6 +59,7 @@ function readOptions() {
         'stop-after': { type: 'string' },
         seed: { type: 'string', default: `${Math.floor(Math.random() * 1e6)}` },
         system: { type: 'string', default: 'milena' },
+        variant: { type: 'string', default: 'default' },
         only: { type: 'string', multiple: true },
         archives: { type: 'string' },
         out: { type: 'string' },
@@ -58,6 +67,8 @@ function readOptions() {
     });
     if (!['milena', 'kafka'].includes(values.system))
       throw new Error(`--system must be milena or kafka, but is ${values.system}`);
+    if (!Object.hasOwn(VARIANTS, values.variant))
+      throw new Error(`--variant must be ${Object.keys(VARIANTS).join(' or ')}, but is ${values.variant}`);
     const unknown = values.only?.find((kind) => !isKind(kind));
     if (unknown !== undefined) throw new Error(`--only must be a kind of event, but is ${unknown}`);
     // The history is in memory, and the volumes fill up with the topics that have no retention.
@@ -89,6 +100,7 @@ async function prepareRelease(archives: string | undefined, directory: string) {
 /** The argument of isolated-run.ts. */
 export interface IsolatedOptions {
   system: string;
+  variant: string;
   steps: Step[];
   stopAfterMinutes?: number | undefined;
   release: Release;
@@ -96,25 +108,37 @@ export interface IsolatedOptions {
   out: string;
   /** Repeats the schedule. */
   command: string;
+  /** Receives the `IsolatedResult`, unless the run crashes. */
+  resultFile: string;
+}
+
+export interface IsolatedResult {
+  figures: Record<string, string | number>;
+  findings: Finding[];
 }
 
 /** Runs the schedule in namespaces of its own, and returns the exit code. */
 async function runIsolated(
-  { minutes, stopAfterMinutes, seed, system, only, archives, out: wantedOut }: ReturnType<typeof readOptions>,
+  { minutes, stopAfterMinutes, seed, system, variant, only, archives, out: wantedOut }: ReturnType<typeof readOptions>,
   steps: Step[],
   directory: string,
 ) {
-  const out = resolve(wantedOut ?? join(root, 'dist', 'endurance', `${system}-${seed}`));
+  const name = variant === 'default' ? `${system}-${seed}` : `${system}-${variant}-${seed}`;
+  const out = resolve(wantedOut ?? join(root, 'dist', 'endurance', name));
   mkdirSync(out, { recursive: true });
   const command = [
     `npm run endurance -- --minutes ${minutes} --seed ${seed}`,
     ...(stopAfterMinutes === undefined ? [] : [`--stop-after ${stopAfterMinutes}`]),
     ...(system === 'milena' ? [] : [`--system ${system}`]),
+    ...(variant === 'default' ? [] : [`--variant ${variant}`]),
     ...(only ?? []).map((kind) => `--only ${kind}`),
     ...(archives === undefined ? [] : [`--archives ${archives}`]),
   ].join(' ');
   console.log(command);
+  const isLong = Math.min(minutes, stopAfterMinutes ?? minutes) >= LONG_RUN_MINUTES;
+  const record = isLong ? beginLongRun(root, { test: 'endurance', variant, seed, command }) : undefined;
   const release = await prepareRelease(archives, directory);
+  const resultFile = join(directory, 'result.json');
   const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child=SIGTERM', '--mount-proc'];
   const script = [
     process.execPath,
@@ -124,18 +148,28 @@ async function runIsolated(
   ];
   const argument = JSON.stringify({
     system,
+    variant,
     steps,
     stopAfterMinutes,
     release,
     directory,
     out,
     command,
+    resultFile,
   } satisfies IsolatedOptions);
   const env = { ...process.env, TMPDIR: directory };
   const child = spawn('unshare', [...namespaces, ...script, argument], { stdio: 'inherit', env });
   // Ctrl-C reaches the run itself, which writes its report. unshare ignores SIGTERM, and passes on its own death.
-  process.on('SIGINT', () => {}).on('SIGTERM', () => child.kill('SIGKILL'));
+  let failure: 'failed' | 'interrupted' = 'failed';
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => (failure = 'interrupted'));
+  process.on('SIGTERM', () => child.kill('SIGKILL'));
   const [code]: (number | null)[] = await once(child, 'exit');
+  if (record !== undefined) {
+    const { figures, findings }: IsolatedResult = existsSync(resultFile)
+      ? JSON.parse(readFileSync(resultFile, 'utf8'))
+      : { figures: {}, findings: [{ message: 'the run ended without a report' }] };
+    console.log(record({ verdict: code === 0 ? 'passed' : failure, figures, finding: findings[0]?.message }));
+  }
   return code ?? 1;
 }
 

@@ -41,3 +41,9 @@ it('never lets two nodes crash or lose writes in one step', () => {
     for (const step of planSchedule({ seed, minutes: 60 }))
       if ('events' in step) expect(step.events.filter(isDestructive).length).toBeLessThanOrEqual(1);
 });
+
+it('never has two faults of the object store in one step', () => {
+  for (const seed of SEEDS)
+    for (const step of planSchedule({ seed, minutes: 60 }))
+      if ('events' in step) expect(step.events.filter(({ kind }) => kind.includes('store')).length).toBeLessThan(2);
+});

@@ -200,8 +200,10 @@ export function planSchedule({
     const nextKind = () => (busySeconds === 0 ? 'failover' : index % 3 === 0 ? frequent() : other());
     const first = draw(only === undefined ? nextKind() : other(), 0);
     const events = [first];
+    // The store has one fault at a time: a second one would replace the first, and end with it.
+    const secondKinds = SECOND_KINDS.filter((kind) => kind !== 'store-fault' || first.kind !== kind);
     if (only === undefined && OVERLAPPABLE.has(first.kind) && random.chance(0.4))
-      events.push(draw(random.pick(SECOND_KINDS), random.below(first.seconds! + 1)));
+      events.push(draw(random.pick(secondKinds), random.below(first.seconds! + 1)));
     steps.push({ events });
     elapsedSeconds += plannedSeconds(events);
     busySeconds += plannedSeconds(events);

@@ -1,4 +1,5 @@
 // `npm run jaeger-demo`: runs Jaeger and a temporary cluster that exports to it, and prints links to the first traces.
+import assert from 'node:assert';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
@@ -34,7 +35,7 @@ async function checkPort(port: number) {
 async function linkTo(jaeger: Jaeger, search: (typeof SEARCHES)[string]) {
   const first = async () => (await jaeger.find(search.role, search.operation, search.tags))[0];
   return until(search.operation, TRACE_WITHIN_MS, first).then(
-    (spans) => `${jaeger.url}/trace/${spans[0]!.traceId}`,
+    (spans) => `${jaeger.url}/trace/${spans[0]?.traceId}`,
     () => `${jaeger.url}/search`,
   );
 }
@@ -87,8 +88,9 @@ async function runCluster(jaeger: Jaeger, flags: string[], signal: AbortSignal) 
   const exited = once(dev, 'exit');
   signal.addEventListener('abort', () => dev.kill());
   try {
-    const shown = once(createInterface(dev.stdout!), 'line')
-      .then(([line]: string[]) => banner(jaeger, JSON.parse(line!)))
+    assert(dev.stdout !== null);
+    const shown = once(createInterface(dev.stdout), 'line')
+      .then(([line = '']: string[]) => banner(jaeger, JSON.parse(line)))
       .then((text) => signal.aborted || console.log(text));
     await Promise.race([shown, exited]).catch((error: Error) => {
       if (signal.aborted) return;

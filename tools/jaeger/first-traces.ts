@@ -23,7 +23,7 @@ export function createTopic(http: string, name = TOPIC) {
 /** Returns the node id of the quorum's leader, as the gateway at `http` (`host:port`) reports it. */
 export async function quorumLeader(http: string) {
   const { quorum } = await adminCallers['JSON over HTTP']({ http })('QuorumService/GetQuorum', {});
-  return quorum!.leaderId;
+  return quorum?.leaderId;
 }
 
 /** Produces one record with acks=all. `bootstrap` is `host:port,...`. */

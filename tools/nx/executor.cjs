@@ -20,7 +20,9 @@ function runBatch(target, tasks, args, { root, projectsConfigurations: { project
   const directory = mkdtempSync(join(tmpdir(), 'milena-nx-'));
   const batch = JSON.stringify({ target, paths: [...new Set(pathsOf.flat())], args: args ?? [], directory });
   const command = ['tools/runtime/exec.mjs', 'tools/nx/run-batch.ts', batch];
-  spawnSync(process.execPath, command, { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] });
+  // Nx forces colours on its tasks, which the programs that specs start would inherit.
+  const env = { ...process.env, FORCE_COLOR: undefined };
+  spawnSync(process.execPath, command, { cwd: root, env, stdio: ['ignore', 'inherit', 'inherit'] });
   const result = join(directory, 'passed.json');
   /** @type {string[]} */
   const passed = existsSync(result) ? JSON.parse(readFileSync(result, 'utf8')) : [];

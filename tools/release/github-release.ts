@@ -10,7 +10,7 @@ import { join } from 'node:path';
 
 const root = join(import.meta.dirname, '..', '..');
 const directory = join(root, 'dist', 'release');
-const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const { version }: { version: string } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
 function fail(message: string): never {
   console.error(`release: ${message}`);

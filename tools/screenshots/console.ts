@@ -64,7 +64,7 @@ async function addExamples(cluster: Cluster) {
     const text = JSON.stringify({ type: 'record', name: 'Payment', fields: fields.slice(0, count) });
     await admin('SchemaService/RegisterSchema', { name: 'subjects/payments-value', schema: { text } });
   }
-  const session = new ZookeeperSession(cluster.listener('zookeeper', cluster.ids('zookeeper')[0]!, 'ZOOKEEPER'));
+  const session = new ZookeeperSession(cluster.ready.zookeeper);
   await session.begin();
   const pings = setInterval(() => void session.request('ping'), 2_000).unref();
   const acl = [{ permissions: 31, scheme: 'world', id: 'anyone' }];

@@ -22,7 +22,7 @@ async function causeTraces(jaeger: Jaeger) {
   const cluster = await startCluster({ gateways: 1, shims: 1, env: exportTo(jaeger) });
   try {
     const active = await cluster.activeController();
-    const http = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'HTTP');
+    const { http } = cluster.ready;
     // A gateway's first call also pays for compiling code.
     await createTopic(http, 'warm-up');
     await delay(SETTLE_MS);
@@ -50,8 +50,8 @@ try {
   const sinceMs = await causeTraces(jaeger);
   for (const [name, { role, operation, tags }] of Object.entries(SEARCHES)) {
     const [spans] = (await jaeger.find(role, operation, tags))
-      .filter(([first]) => first!.startMs >= sinceMs)
-      .sort((left, right) => right.length - left.length || left[0]!.durationMs - right[0]!.durationMs);
+      .filter(([first]) => first !== undefined && first.startMs >= sinceMs)
+      .sort((left, right) => right.length - left.length || (left[0]?.durationMs ?? 0) - (right[0]?.durationMs ?? 0));
     if (spans === undefined) {
       console.warn(`skipped trace-${name}.png: no ${role} has a trace of ${operation}`);
       continue;

@@ -19,6 +19,7 @@
 //                    violates an invariant, what the nodes logged is printed
 //   --workers N      processes to use (2)
 //   --log LEVEL      with --seed or --crash: print what nodes log from this level on (debug, info, warn, error), failing or not
+// A run of 1000 fresh seeds or more appends its result to docs/internals/long-runs.ndjson.
 // Prints each seed that fails with the commands that play it again and shrink it. Exit code 1 when anything failed.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -28,6 +29,7 @@ import { performance } from 'node:perf_hooks';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { Scenario, SeedReport, Violation } from '@milena/simulation';
+import { beginLongRun } from '../ci/long-runs.ts';
 import { bundleSimulation } from './bundle-simulation.ts';
 import { checkDeterminism } from './determinism.ts';
 import { PATCHED_BUGS, patchPlugin } from './patched-sources.ts';
@@ -45,6 +47,8 @@ const library = join(root, 'libs', 'harness', 'simulation');
 const LUCKS = 10;
 /** The minimum share of its seeds that a run executes, even after the time limit. */
 const SHARE_PLAYED_MIN = 0.2;
+/** The result of a run of at least this many fresh seeds is recorded. The gate runs at most 100 at a time. */
+const LONG_RUN_SEEDS = 1_000;
 const CRASH_MODES = ['keep', 'lose-unsynced', 'tear'] as const;
 
 interface Bug {
@@ -154,11 +158,16 @@ async function runScripted(scripted: Regression[]) {
   return caught.size === scripted.length;
 }
 
-async function runSeeds(tasks: SeedTask[], rareStates: Simulation['RARE_STATES']) {
+async function runSeeds(
+  tasks: SeedTask[],
+  rareStates: Simulation['RARE_STATES'],
+  record?: ReturnType<typeof beginLongRun>,
+) {
   const started = performance.now();
   const endsAt = flags.minutes === undefined ? Infinity : started + whole('minutes') * 60_000;
   const reach = new Reach(rareStates);
   const totals = { seeds: 0, simulatedMs: 0, acknowledged: 0, bitFlips: 0, violations: 0 };
+  let finding: string | undefined;
   const take = (task: SeedTask, report: ReportOf<SeedTask>) => {
     totals.seeds += 1;
     totals.simulatedMs += report.simulatedMs;
@@ -167,6 +176,7 @@ async function runSeeds(tasks: SeedTask[], rareStates: Simulation['RARE_STATES']
     reach.add(report);
     if (report.violation === undefined) return;
     totals.violations += 1;
+    finding ??= `${task.profile} seed ${task.seed}: ${report.violation.invariant}`;
     printFailure(task, report.violation);
     for (const line of report.log ?? []) console.log(`    ${line}`);
   };
@@ -180,7 +190,11 @@ async function runSeeds(tasks: SeedTask[], rareStates: Simulation['RARE_STATES']
     `${totals.seeds} seeds, ${totals.acknowledged} writes acknowledged, ${speed} simulated seconds per second, ` +
       `${totals.violations} violations`,
   );
-  return totals.violations === 0 && isAllReached;
+  if (!isAllReached) finding ??= 'no seed reached one of the faults or rare states';
+  const figures = { ...totals, simulatedMs: Math.round(totals.simulatedMs) };
+  if (record !== undefined)
+    console.log(record({ verdict: finding === undefined ? 'passed' : 'failed', figures, finding }));
+  return finding === undefined;
 }
 
 /**
@@ -350,7 +364,11 @@ async function main() {
   const one = () => kindsToRun(bugs, profiles).map((kind) => ({ ...kind, seed: whole('seed'), ...log }));
   if (flags.seed !== undefined) return (await runSeeds(one(), RARE_STATES)) ? 0 : 1;
   if (flags.regressions) return (await runRegressions(profiles, RARE_STATES)) ? 0 : 1;
-  return (await runSeeds(seedsToRun(profiles), RARE_STATES)) ? 0 : 1;
+  const tasks = seedsToRun(profiles);
+  const command = ['npm run sim --', ...process.argv.slice(2)].join(' ');
+  const run = { test: 'simulation', variant: flags.profile ?? 'all profiles', seed: whole('from'), command } as const;
+  const record = tasks.length >= LONG_RUN_SEEDS ? beginLongRun(root, run) : undefined;
+  return (await runSeeds(tasks, RARE_STATES, record)) ? 0 : 1;
 }
 
 mkdirSync(directory, { recursive: true });

@@ -1,6 +1,6 @@
 // The broker's CPU time per record and its memory, with compressed traffic.
 import { Kafka, logLevel } from 'kafkajs';
-import { produce, withTopic } from './loads.ts';
+import { produceLoad, withTopic } from './loads.ts';
 import { settings, withPeers, type Peer } from './peers.ts';
 import { runRounds } from './rounds.ts';
 import type { Context } from './workloads.ts';
@@ -23,7 +23,7 @@ start script.`;
 export const highlights = ['zstd, CPU µs per record', 'lz4, CPU µs per record'];
 
 async function microsPerRecord(peer: Peer, topic: string, records: number, set: string[]) {
-  const { cpu } = await produce(peer, topic, { count: records, set: [...common, ...set] });
+  const { cpu } = await produceLoad(peer, topic, { count: records, set: [...common, ...set] });
   return (cpu * 1e6) / records;
 }
 
@@ -52,7 +52,7 @@ async function createWideTopic(peer: Peer) {
   } finally {
     await admin.disconnect();
   }
-  await produce(peer, wide.topic, { count: 20 * wide.numPartitions, set: ['json=1'] });
+  await produceLoad(peer, wide.topic, { count: 20 * wide.numPartitions, set: ['json=1'] });
 }
 
 export const measure = ({ starts, rounds, warmUp, figures }: Context) =>

@@ -35,8 +35,7 @@ function untilIdle(cluster: Cluster, id: number) {
 
 async function restart(cluster: Cluster, id: number, { deleteStore }: { deleteStore: boolean }) {
   const signalled = performance.now();
-  cluster.signal('broker', id, 'SIGTERM');
-  await cluster.exited('broker', id, 60_000);
+  await cluster.terminate('broker', id, 60_000);
   const shutdownMs = performance.now() - signalled;
   if (deleteStore) rmSync(join(cluster.data, `broker-${id}`, '.coordinator-state'), { recursive: true });
   const brokers = new Brokers(cluster);

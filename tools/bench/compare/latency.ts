@@ -1,7 +1,7 @@
 // Produce latency against rate, with three replicas and acks=all.
 import { median } from '../../conformance/harness/process.ts';
 import { latencyChart, type Percentile } from './latency-chart.ts';
-import { produce, withTopic } from './loads.ts';
+import { produceLoad, withTopic } from './loads.ts';
 import { settings, withPeers, type Peer } from './peers.ts';
 import { runRounds, type Measured } from './rounds.ts';
 import { cell, kafka, milena, table, verdictCell } from './tables.ts';
@@ -41,7 +41,7 @@ const acknowledgedRate = 'acknowledged, 1/s';
 export const highlights = [rowName(5, 1_000, 'p50, ms'), rowName(5, 1_000, 'p99, ms')];
 
 const producePaced = (peer: Peer, topic: string, { lingerMs, rate, seconds }: Point & { seconds: number }) =>
-  produce(peer, topic, { count: rate * seconds, set: [...likeJava, `linger.ms=${lingerMs}`, `rate=${rate}`] });
+  produceLoad(peer, topic, { count: rate * seconds, set: [...likeJava, `linger.ms=${lingerMs}`, `rate=${rate}`] });
 
 const measureCurves = (peer: Peer) =>
   withTopic(peer, {}, async (topic) => {

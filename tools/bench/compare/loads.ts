@@ -39,7 +39,7 @@ async function client(peer: Peer, ...args: string[]) {
   return { ...figures, seconds: figures.us / 1e6, cpu: peer.cpuSeconds - before };
 }
 
-export async function produce(
+export async function produceLoad(
   peer: Peer,
   topic: string,
   { size = kib, count, set = [] }: { size?: number; count: number; set?: readonly string[] },
@@ -70,7 +70,7 @@ export async function withTopic<Result>(
     const configEntries = Object.entries(config).map(([name, value]) => ({ name, value }));
     await admin.createTopics({ topics: [{ topic, configEntries }], waitForLeaders: false });
     // The first write waits for leader election, so it is not measured.
-    await produce(peer, topic, { count: 20 * partitions, set: ['sticky.partitioning.linger.ms=0'] });
+    await produceLoad(peer, topic, { count: 20 * partitions, set: ['sticky.partitioning.linger.ms=0'] });
     const figures = await load(topic);
     await admin.deleteTopics({ topics: [topic] });
     await delay(removalMs);
@@ -91,7 +91,7 @@ export const timingStart =
   async (nodes, set) => {
     const began = performance.now();
     const peer = await start(nodes, set);
-    await produce(peer, 'first', { count: 1 }).catch(async (error: Error) => {
+    await produceLoad(peer, 'first', { count: 1 }).catch(async (error: Error) => {
       await peer.stop();
       throw error;
     });
@@ -105,9 +105,9 @@ export const single = (peer: Peer) =>
   withTopic(peer, {}, async (topic) => {
     const count = 500_000;
     const few = 30_000;
-    const written = await produce(peer, topic, { count, set: ['linger.ms=5'] });
+    const written = await produceLoad(peer, topic, { count, set: ['linger.ms=5'] });
     const read = await consume(peer, topic, count);
-    const small = await produce(peer, topic, { size: 100, count: few, set: oneByOne });
+    const small = await produceLoad(peer, topic, { size: 100, count: few, set: oneByOne });
     return {
       ...rates('produce 1 KiB, one replica', written, count * kib),
       ...rates('consume from page cache', read, count * kib),
@@ -120,7 +120,10 @@ export const single = (peer: Peer) =>
 export const synced = (peer: Peer) =>
   withTopic(peer, { 'flush.messages': '1' }, async (topic) => {
     const count = 4_000;
-    const { seconds } = await produce(peer, topic, { count, set: [...oneByOne, 'sticky.partitioning.linger.ms=0'] });
+    const { seconds } = await produceLoad(peer, topic, {
+      count,
+      set: [...oneByOne, 'sticky.partitioning.linger.ms=0'],
+    });
     return { 'requests with flush.messages=1, 1/s': count / seconds };
   });
 
@@ -128,7 +131,7 @@ export const synced = (peer: Peer) =>
 export const replicated = (peer: Peer) =>
   withTopic(peer, {}, async (topic) => {
     const count = 250_000;
-    const written = await produce(peer, topic, { count, set: ['linger.ms=5'] });
+    const written = await produceLoad(peer, topic, { count, set: ['linger.ms=5'] });
     return {
       ...rates('produce 1 KiB, three replicas, acks=all', written, count * kib),
       '3 nodes after producing: memory, MiB': peer.memoryMib,
@@ -138,8 +141,8 @@ export const replicated = (peer: Peer) =>
 /** Acknowledgement latency at a low rate. */
 export async function acknowledged(peer: Peer, topic: string) {
   const rate = 500;
-  await produce(peer, topic, { count: 1 }); // the first write waits for the topic
-  const slow = await produce(peer, topic, { count: 4 * rate, set: ['linger.ms=0', `rate=${rate}`] });
+  await produceLoad(peer, topic, { count: 1 }); // the first write waits for the topic
+  const slow = await produceLoad(peer, topic, { count: 4 * rate, set: ['linger.ms=0', `rate=${rate}`] });
   return {
     [`produce latency at ${rate}/s, p50 ms`]: slow.p50 / 1e3,
     [`produce latency at ${rate}/s, p99 ms`]: slow.p99 / 1e3,

@@ -2,7 +2,7 @@
 // clients.
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { consume, partitions, produce, withTopic } from './loads.ts';
+import { consume, partitions, produceLoad, withTopic } from './loads.ts';
 import type { Peer } from './peers.ts';
 
 const connections = 2_000;
@@ -48,7 +48,7 @@ async function gather(peer: Peer, topic: string, sockets: Socket[]) {
 
 export const crowded = (peer: Peer) =>
   withTopic(peer, {}, async (topic) => {
-    const load = async () => [await produce(peer, topic, { count }), await consume(peer, topic, count)] as const;
+    const load = async () => [await produceLoad(peer, topic, { count }), await consume(peer, topic, count)] as const;
     const alone = await load();
     const sockets: Socket[] = [];
     const sip = setInterval(

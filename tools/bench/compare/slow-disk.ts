@@ -10,7 +10,7 @@ import {
   threadsOf,
   slowDiskUnsupported,
 } from '../../conformance/harness/slow-disk.ts';
-import { consume, produce } from './loads.ts';
+import { consume, produceLoad } from './loads.ts';
 import { settings, withPeers, type Peer } from './peers.ts';
 import { runRounds } from './rounds.ts';
 import { kafka, milena } from './tables.ts';
@@ -35,7 +35,7 @@ export const highlights = [`${besideConsumer}, p99 ms`];
 export const unsupported = slowDiskUnsupported;
 
 const producePaced = (peer: Peer, { rate, seconds }: typeof measured) =>
-  produce(peer, 'small', {
+  produceLoad(peer, 'small', {
     size: 100,
     count: rate * seconds,
     set: ['linger.ms=0', 'socket.nagle.disable=true', `rate=${rate}`],
@@ -70,7 +70,7 @@ async function round(peer: Peer) {
 export const measure = ({ starts, rounds, figures }: Context) =>
   withPeers(starts, 1, settings(1), async (peers) => {
     for (const peer of peers) {
-      await produce(peer, 'old', { ...old, set: ['linger.ms=5'] });
+      await produceLoad(peer, 'old', { ...old, set: ['linger.ms=5'] });
       await producePaced(peer, { rate: 2_000, seconds: warmUpSeconds[peer.name]! });
     }
     await runRounds(peers, round, 1, {});

@@ -6,7 +6,7 @@ import type { Client } from './clusters.ts';
 import { createConsumer, type LedPartitions, type OffsetRange } from './consumer.ts';
 import { createProducer, type ProduceOptions } from './producer.ts';
 import { protocol } from './product-code.ts';
-import { createTopic } from './topic.ts';
+import { createAssignedTopic } from './topic.ts';
 import { PRODUCERS, type Workload } from './workloads.ts';
 
 /** A topic is replaced at this size, so that minutes of warm-up fill neither the disk nor the page cache. */
@@ -19,7 +19,7 @@ const SEGMENT_MS = 3_600_000;
 async function openTopic(client: Client, name: string, workload: Workload, batches: Buffer[]) {
   const { partitions, brokers, recordsPerBatch } = workload;
   const configs = { 'min.insync.replicas': `${Math.min(2, brokers)}`, 'segment.ms': `${SEGMENT_MS}` };
-  const topic = await createTopic(client, { name, partitions, brokers, configs });
+  const topic = await createAssignedTopic(client, { name, partitions, brokers, configs });
   const endOffsets = Array<number>(partitions).fill(0);
   const toEachLeader = <Created>(create: (led: LedPartitions) => Created) =>
     Promise.all(

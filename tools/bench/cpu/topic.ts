@@ -21,7 +21,7 @@ function replicasOf(partition: number, brokers: number) {
 /**
  * Creates a topic, and resolves when its leaders serve it. `leaders` has each broker's endpoint and partitions.
  */
-export async function createTopic(
+export async function createAssignedTopic(
   client: Client,
   {
     name,

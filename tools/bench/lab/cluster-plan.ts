@@ -1,4 +1,11 @@
 import { MONITOR } from '../../../apps/milena/src/dev/dev-kinds.ts';
+import {
+  dynamicQuorum,
+  listenersText,
+  nodeProperties,
+  type Listeners,
+} from '../../conformance/harness/node-properties.ts';
+import type { Properties } from '../../conformance/harness/properties.ts';
 
 const HOST = '127.0.0.1';
 const BROKER_IDS = [1, 2, 3];
@@ -12,7 +19,7 @@ const NO_LEADER_REBALANCE = { 'auto.leader.rebalance.enable': 'false' };
 export interface NodePlan {
   readonly role: 'broker' | 'zookeeper';
   readonly id: number;
-  readonly listeners: Readonly<Record<string, string>>;
+  readonly listeners: Listeners;
   readonly settings: Readonly<Record<string, string>>;
 }
 
@@ -25,21 +32,18 @@ export function kraftPlan(ports: Iterator<number>): readonly NodePlan[] {
     id,
     listeners: listen(ports, ['PLAINTEXT', 'INTERNAL', 'CONTROLLER', MONITOR]),
   }));
-  const quorum = places.map(({ listeners }) => listeners['CONTROLLER']).join(',');
+  const quorum = places.map(({ listeners }) => listeners['CONTROLLER'] ?? '');
   return places.map(({ id, listeners }) => ({
     role: 'broker',
     id,
     listeners,
     settings: {
-      'process.roles': 'broker,controller',
-      'node.id': `${id}`,
-      listeners: listenersText(listeners, ['PLAINTEXT', 'INTERNAL', 'CONTROLLER']),
+      ...nodeProperties({ roles: ['broker', 'controller'], id, listeners }),
       'advertised.listeners': listenersText(listeners, ['PLAINTEXT', 'INTERNAL']),
       'inter.broker.listener.name': 'INTERNAL',
-      ...quorumKeys(quorum),
-      ...monitorKey(listeners),
+      ...dynamicQuorum(quorum),
       ...NO_LEADER_REBALANCE,
-    },
+    } satisfies Properties,
   }));
 }
 
@@ -50,10 +54,9 @@ export function zookeeperModePlan(ports: Iterator<number>, connect: string): rea
     const settings = {
       'broker.id': `${id}`,
       'zookeeper.connect': connect,
-      listeners: listenersText(listeners, ['PLAINTEXT', 'INTERNAL']),
-      ...monitorKey(listeners),
+      ...nodeProperties({ listeners }),
       ...NO_LEADER_REBALANCE,
-    };
+    } satisfies Properties;
     return { role: 'broker', id, listeners, settings };
   });
 }
@@ -62,29 +65,13 @@ export function zookeeperModePlan(ports: Iterator<number>, connect: string): rea
 export function zookeeperPlan(ports: Iterator<number>): NodePlan {
   const listeners = listen(ports, ['ZOOKEEPER', 'GRPC', 'CONTROLLER', MONITOR]);
   const settings = {
-    'process.roles': 'controller,zookeeper',
-    'node.id': `${ZOOKEEPER_ID}`,
-    listeners: listenersText(listeners, ['CONTROLLER']),
-    'zookeeper.listeners': listenersText(listeners, ['ZOOKEEPER', 'GRPC']),
+    ...nodeProperties({ roles: ['controller', 'zookeeper'], id: ZOOKEEPER_ID, listeners }),
     'zookeeper.tree.bytes.max': TREE_BYTES_MAX,
-    ...quorumKeys(listeners['CONTROLLER'] ?? ''),
-    ...monitorKey(listeners),
-  };
+    ...dynamicQuorum([listeners['CONTROLLER'] ?? '']),
+  } satisfies Properties;
   return { role: 'zookeeper', id: ZOOKEEPER_ID, listeners, settings };
 }
 
 function listen(ports: Iterator<number>, names: readonly string[]): NodePlan['listeners'] {
   return Object.fromEntries(names.map((name) => [name, `${HOST}:${ports.next().value}`]));
-}
-
-function listenersText(listeners: NodePlan['listeners'], names: readonly string[]): string {
-  return names.map((name) => `${name}://${listeners[name]}`).join(',');
-}
-
-function quorumKeys(servers: string): NodePlan['settings'] {
-  return { 'controller.listener.names': 'CONTROLLER', 'controller.quorum.bootstrap.servers': servers };
-}
-
-function monitorKey(listeners: NodePlan['listeners']): NodePlan['settings'] {
-  return { 'monitor.listeners': `HTTP://${listeners[MONITOR]}` };
 }

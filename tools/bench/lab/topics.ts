@@ -14,7 +14,7 @@ const BOUNDS = { timeoutMs: TIMEOUT_MS + 10_000 };
 const PREFERRED = 0;
 
 /** Creates a topic with replication factor 3, so that every broker has a replica of every partition. */
-export async function createTopic(broker: LabNode, name: string, numPartitions: number): Promise<void> {
+export async function createLabTopic(broker: LabNode, name: string, numPartitions: number): Promise<void> {
   const topic = { name, numPartitions, replicationFactor: REPLICAS, assignments: [], configs: [] };
   await withClient(broker, async (client) => {
     const { topics } = await client.request(createTopics, { topics: [topic], timeoutMs: TIMEOUT_MS }, BOUNDS);
@@ -62,7 +62,7 @@ export class BackgroundTopics {
         name: `lab-${this.#topics.length}`,
         partitions: Math.min(total - this.partitions, TOPIC_PARTITIONS_MAX),
       };
-      await createTopic(broker, topic.name, topic.partitions);
+      await createLabTopic(broker, topic.name, topic.partitions);
       this.#topics.push(topic);
     }
   }

@@ -2,6 +2,8 @@
 import { randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { formatKafkaNode, kafkaCommand } from '../../conformance/harness/apache-kafka.ts';
+import { int16, int32 } from '../../conformance/harness/clients/big-endian.ts';
 import { kafka3ClassPath } from '../../conformance/harness/prerequisites.ts';
 import { capture } from '../../conformance/harness/process.ts';
 import type { MigrationController } from '../migration-load.ts';
@@ -16,8 +18,6 @@ const logLevels = [
 /** metadata.version 3.9-IV0. */
 const metadataVersion = 21;
 
-const int16 = (value: number) => Buffer.of(value >> 8, value & 0xff);
-const int32 = (value: number) => Buffer.concat([int16(value >> 16), int16(value)]);
 const compactText = (text: string) => Buffer.concat([Buffer.of(text.length + 1), Buffer.from(text)]);
 const noTags = Buffer.of(0);
 const nullText = Buffer.of(0);
@@ -53,9 +53,8 @@ export function kafkaController(): MigrationController {
   const classPath = ['-cp', kafka3ClassPath()];
   return {
     name: 'Apache Kafka 3.9.2',
-    program: 'java',
-    formatArgs: (config, id) => [...classPath, 'kafka.tools.StorageTool', 'format', '-t', id, '-c', config],
-    startArgs: (config) => [...asShipped, ...logLevels, ...classPath, 'kafka.Kafka', config],
+    format: (config, clusterId) => formatKafkaNode(config, { java: classPath, clusterId }),
+    command: (config) => kafkaCommand(config, [...asShipped, ...logLevels, ...classPath]),
     loadedMessage: 'Completed migration of metadata from ZooKeeper to KRaft',
     partitionsIn: (line: string) => Number(capture(/PARTITION_RECORD=(\d+)/, line)),
     /** Registers each broker, and retries until it succeeds or the returned function is called. */

@@ -1,7 +1,7 @@
 // How to run Milena's controller in a migration, and the little that it needs from brokers in ZooKeeper mode.
 import { promisify } from 'node:util';
 import { Server, ServerCredentials, type sendUnaryData } from '@grpc/grpc-js';
-import { milena } from '../../conformance/harness/cluster.ts';
+import { formatNode, serverCommand } from '../../conformance/harness/milena-node.ts';
 import { capture } from '../../conformance/harness/process.ts';
 import { loadSource } from '../../generate/load-source.ts';
 import type { MigrationController } from '../migration-load.ts';
@@ -29,17 +29,8 @@ export async function startStubListener() {
 
 export const milenaController: MigrationController = {
   name: 'Milena',
-  program: process.execPath,
-  formatArgs: (config, clusterId: string) => [
-    milena,
-    'storage',
-    'format',
-    '--config',
-    config,
-    '--cluster-id',
-    clusterId,
-  ],
-  startArgs: (config) => [milena, 'server', '--config', config],
+  format: (config, clusterId) => formatNode(config, { clusterId }),
+  command: serverCommand,
   loadedMessage: 'loaded the metadata from ZooKeeper',
   partitionsIn: (line: string) => Number(capture(/partitions\W+(\d+)/, line)),
   /** Announces the brokers once a second, until the returned function is called. */

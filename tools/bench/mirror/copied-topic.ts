@@ -6,7 +6,7 @@ import type { Client } from '../cpu/clusters.ts';
 import { createProducer } from '../cpu/producer.ts';
 import { protocol } from '../cpu/product-code.ts';
 import { initProducer } from '../cpu/replay.ts';
-import { createTopic } from '../cpu/topic.ts';
+import { createAssignedTopic } from '../cpu/topic.ts';
 import type { BatchShape } from '../cpu/workloads.ts';
 
 const POLL_MS = 20;
@@ -24,7 +24,7 @@ export async function createCopiedTopic(
   name: string,
   workload: BatchShape & { partitions: number },
 ) {
-  const { topicId, leaders } = await createTopic(source, { name, ...workload, brokers: 1, configs: {} });
+  const { topicId, leaders } = await createAssignedTopic(source, { name, ...workload, brokers: 1, configs: {} });
   const { partitions } = leaders[0]!;
   const { batches } = await encodeBatches(workload);
   const passBytes = (partitions.length * sum(batches.map(({ length }) => length))) / batches.length;

@@ -1,12 +1,13 @@
 import { deepStrictEqual, match } from 'node:assert';
 import { spawn } from 'node:child_process';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milena, milenaJson } from '../harness/cluster.ts';
+import { produce } from '../harness/clients/kcat.ts';
+import { milena, milenaJson, runMilena } from '../harness/cluster.ts';
 import { checkTableIsComplete } from '../harness/health-findings/finding-table.ts';
 import { WITHIN_MS, type OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
 import { placementRows } from '../harness/health-findings/placement-rows.ts';
 import { runRows } from '../harness/health-findings/run-rows.ts';
-import { expect, run as runCommand, until, withDetails, type RunResult } from '../harness/process.ts';
+import { expect, until, withDetails, type RunResult } from '../harness/process.ts';
 
 export const title =
   "milena cluster health reports risks, and rejected writes by the brokers' min.insync.replicas under their cause";
@@ -15,8 +16,7 @@ export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 400_000;
 
-const cli = (...args: string[]) =>
-  runCommand(process.execPath, [milena, ...args], { anyExit: true, timeoutMs: 60_000 });
+const cli = (...args: string[]) => runMilena(args, { anyExit: true, timeoutMs: 60_000 });
 
 /** Waits until `milena cluster health` has this exit code, and prints this text. */
 function untilPrinted(gateway: string[], code: number, pattern: RegExp) {
@@ -39,8 +39,8 @@ async function checkMinIsr(operated: OperatedCluster, gateway: string[]) {
     4,
     /\n1\. Broker 3 is fenced.*As a result:\n +- [^\n]*orders[^\n]*acks=all are rejected/s,
   );
-  const produce = ['-b', operated.cluster.bootstrap, '-P', '-t', 'orders', '-X', 'acks=all', '-X', 'retries=0'];
-  const { stderr } = await runCommand('kcat', produce, { input: 'one\n', anyExit: true, timeoutMs: 60_000 });
+  const options = { settings: ['acks=all', 'retries=0'], anyExit: true, timeoutMs: 60_000 };
+  const { stderr } = await produce(operated.cluster.bootstrap, 'orders', 'one\n', options);
   match(stderr, /Not enough in-sync replicas/);
 }
 

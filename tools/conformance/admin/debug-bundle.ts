@@ -5,7 +5,7 @@ import type { Node } from '@milena/proto/admin/node';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
 import { MARK } from '../harness/canaries/canary-keys.ts';
 import type { Json } from '../harness/clients/admin-messages.ts';
-import { milena, startCluster, type Cluster } from '../harness/cluster.ts';
+import { runMilena, startCluster, type Cluster } from '../harness/cluster.ts';
 import { python } from '../harness/prerequisites.ts';
 import { expect, run as runCommand, until, type RunOptions } from '../harness/process.ts';
 import { startSecuredNode } from '../harness/secured/secured-node.ts';
@@ -19,8 +19,7 @@ export const tier = 'rotation';
 export const timeoutMs = 300_000;
 
 const PLANTED = 'planted-91c4';
-const cli = (args: readonly string[], options?: RunOptions) =>
-  runCommand(process.execPath, [milena, ...args], { timeoutMs: 60_000, ...options });
+const cli = (args: readonly string[], options?: RunOptions) => runMilena(args, { timeoutMs: 60_000, ...options });
 
 /** Collects a bundle, unpacks it with the system's tar, and checks that no file has a secret in a common encoding. */
 async function collect(connection: readonly string[], secrets: readonly string[]) {

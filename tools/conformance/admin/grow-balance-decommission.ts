@@ -3,12 +3,12 @@ import type { Broker } from '@milena/proto/admin/broker';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import type { Json } from '../harness/clients/admin-messages.ts';
-import { addBroker, brokerConfigOf } from '../harness/clients/brokers.ts';
+import { addBroker } from '../harness/clients/brokers.ts';
 import { shared, startMember, type GroupMember } from '../harness/clients/group-member.ts';
 import { metadataOf, produceLines, readAll, type KcatMetadata } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad, type LoadRow } from '../harness/clients/load.ts';
-import { milena, type Cluster } from '../harness/cluster.ts';
-import { expect, run as runCommand, until } from '../harness/process.ts';
+import { runMilena, type Cluster } from '../harness/cluster.ts';
+import { expect, until } from '../harness/process.ts';
 import { readProperties, writeProperties } from '../harness/properties.ts';
 
 export const title =
@@ -30,7 +30,7 @@ const limits = ['--max-moves', '2', '--throttle', '5000000'];
 /** Runs a `milena` command against the gateway. */
 function admin(cluster: Cluster, args: readonly string[], { anyExit = false } = {}) {
   const address = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
-  return runCommand(process.execPath, [milena, ...args, '--admin-server', address], { timeoutMs: boundMs, anyExit });
+  return runMilena([...args, '--admin-server', address], { timeoutMs: boundMs, anyExit });
 }
 
 const planOf = async (cluster: Cluster): Promise<Json<BalancePlan> & { moves: Json<PlannedMove>[] }> =>
@@ -38,10 +38,9 @@ const planOf = async (cluster: Cluster): Promise<Json<BalancePlan> & { moves: Js
 
 /** Moves broker 2 to rack b, and creates the topics. */
 async function prepare(cluster: Cluster) {
-  const config = brokerConfigOf(cluster, 2);
+  const config = cluster.configFile('broker', 2);
   writeProperties(config, { ...readProperties(config), 'broker.rack': rackOf(2) });
-  cluster.signal('broker', 2, 'SIGTERM');
-  await cluster.exited('broker', 2, boundMs);
+  await cluster.terminate('broker', 2, boundMs);
   cluster.restart('broker', 2);
   await cluster.isReady('broker', 2, boundMs);
   const create = (name: string, replicationFactor: number, minIsr: string) =>

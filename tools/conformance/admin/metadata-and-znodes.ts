@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import type { CliOutput } from '../harness/clients/cli-outputs.ts';
 import { startKazoo, type KazooSession } from '../harness/clients/kazoo.ts';
-import { milena, startCluster, type Cluster } from '../harness/cluster.ts';
-import { capture, expect, run as runCommand, until } from '../harness/process.ts';
+import { milena, runMilena, startCluster, type Cluster } from '../harness/cluster.ts';
+import { capture, expect, until } from '../harness/process.ts';
 
 export const title =
   'milena znode shows the znodes, sessions and watches of kazoo, and milena metadata and why read a trimmed log through a gateway';
@@ -17,7 +17,7 @@ const same = (what: string, actual: unknown, expected: unknown) =>
 /** Runs `milena` against the gateway. */
 function commandLine(cluster: Cluster) {
   const gateway = ['--admin-server', cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC')];
-  const attempt = (...args: string[]) => runCommand(process.execPath, [milena, ...args, ...gateway], { anyExit: true });
+  const attempt = (...args: string[]) => runMilena([...args, ...gateway], { anyExit: true });
   const text = async (...args: string[]) => {
     const { code, stdout, stderr } = await attempt(...args);
     expect(code === 0, `milena ${args.join(' ')}: ${stderr}`);

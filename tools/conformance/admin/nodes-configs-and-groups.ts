@@ -17,7 +17,7 @@ const same = (actual: unknown, expected: unknown, what: string) =>
 const rejection = (promise: Promise<unknown>) =>
   promise.then(
     () => 'no error',
-    (error) => JSON.stringify([error.message, error]),
+    (error: Error) => JSON.stringify([error.message, error]),
   );
 
 /** Runs the CLI with the connection option `Option`. */

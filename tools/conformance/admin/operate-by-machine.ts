@@ -5,8 +5,8 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
 import type { AdminMethod, AdminRequest } from '../harness/clients/admin-messages.ts';
-import { metadataOf } from '../harness/clients/kcat.ts';
-import { milena, milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
+import { partitionsOf } from '../harness/clients/kcat.ts';
+import { createTopic, milena, milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
 import { expect, run as execute, until } from '../harness/process.ts';
 
 export const title = 'the restart check, a rolling restart, maintenance mode and decommissioning work by machine';
@@ -61,8 +61,7 @@ async function freePortStep(cluster: Cluster, id: number) {
 }
 
 async function restartService(cluster: Cluster, id: number, { machine, count } = SERVICES[id]!) {
-  cluster.signal('broker', id, 'SIGTERM');
-  await cluster.exited('broker', id, withinMs);
+  await cluster.terminate('broker', id, withinMs);
   const settings = [
     `broker.count=${count}`,
     `broker.machine.id=${machine}`,
@@ -83,15 +82,14 @@ function untilActive(cluster: Cluster, ids: number[]) {
 }
 
 async function restartCheck(cluster: Cluster) {
-  const bootstrap = ['-b', cluster.bootstrap];
-  await milenaJson('topic', 'create', 'shared', '--partitions', '1', '--replication-factor', '3', ...bootstrap);
+  await createTopic(cluster.bootstrap, 'shared', { partitions: 1, replicas: 3 });
   await expectCommand(cluster, 'broker restart-check --machine a --wait', 0, /Machine a \(nodes 1, 1001\) may stop/);
   await call(cluster, 'TopicService/ReassignPartitions', {
     name: 'topics/shared',
     placements: [{ partitionIndex: 0, replicaIds: [1, 1001, 2] }],
   });
   await until('the reassignment', withinMs, async () => {
-    const { replicas } = (await metadataOf(cluster.bootstrap, 'shared')).topics[0]!.partitions[0]!;
+    const { replicas } = (await partitionsOf(cluster.bootstrap, 'shared'))[0]!;
     return `${replicas.map(({ id }) => id)}` === '1,1001,2';
   });
   await expectCommand(cluster, 'broker restart-check 1001', 1, /topics\/shared.*nodes 1, 1001 must not stop now/s);
@@ -202,17 +200,7 @@ export async function run() {
   try {
     for (const id of cluster.ids('broker')) await restartService(cluster, id);
     await untilActive(cluster, [1, 2, 3, 4, 1001, 1002]);
-    await milenaJson(
-      'topic',
-      'create',
-      'orders',
-      '--partitions',
-      '12',
-      '--replication-factor',
-      '3',
-      '-b',
-      cluster.bootstrap,
-    );
+    await createTopic(cluster.bootstrap, 'orders', { partitions: 12, replicas: 3 });
     await restartCheck(cluster);
     const restarted = await rollingRestart(cluster, []);
     expect(`${restarted}` === '1,2,3,4', `restarted services ${restarted}`);

@@ -1,11 +1,10 @@
 import { deepStrictEqual, match } from 'node:assert';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { brokerConfigOf } from '../harness/clients/brokers.ts';
 import { metadataOf } from '../harness/clients/kcat.ts';
-import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
+import { milenaJson, runMilena, type Cluster } from '../harness/cluster.ts';
 import { label, OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
 import { stopNode } from '../harness/lost-quorum.ts';
-import { expect, run as runCommand, until } from '../harness/process.ts';
+import { expect, until } from '../harness/process.ts';
 import { readProperties, writeProperties } from '../harness/properties.ts';
 import { fetchFrom } from '../harness/secured/client-security.ts';
 
@@ -23,13 +22,13 @@ const MACHINES: Record<number, string> = { 1: 'm1', 2: 'm1', 3: 'm2', 4: 'm3' };
 /** Broker 1 never stops. */
 const addressOf = (cluster: Cluster) => cluster.listener('broker', 1, 'PLAINTEXT');
 
-function createTopic(cluster: Cluster, name: string) {
+function tryCreateTopic(cluster: Cluster, name: string) {
   const args = ['topic', 'create', name, '--partitions', '12', '--replication-factor', '3', '-b', addressOf(cluster)];
-  return runCommand(process.execPath, [milena, ...args], { anyExit: true, timeoutMs: BOUND_MS });
+  return runMilena(args, { anyExit: true, timeoutMs: BOUND_MS });
 }
 
 async function expectRejected(cluster: Cluster, name: string) {
-  match((await createTopic(cluster, name)).stderr, /INVALID_REPLICATION_FACTOR.*must not share a machine/);
+  match((await tryCreateTopic(cluster, name)).stderr, /INVALID_REPLICATION_FACTOR.*must not share a machine/);
 }
 
 async function expectSpread(cluster: Cluster, name: string) {
@@ -44,7 +43,7 @@ async function expectSpread(cluster: Cluster, name: string) {
 }
 
 async function expectCreated(cluster: Cluster, name: string) {
-  const { code, stderr } = await createTopic(cluster, name);
+  const { code, stderr } = await tryCreateTopic(cluster, name);
   expect(code === 0, stderr);
   await expectSpread(cluster, name);
 }
@@ -56,7 +55,7 @@ async function start(cluster: Cluster, id: number) {
 
 async function moveToOwnMachine(cluster: Cluster, id: number) {
   await stopNode(cluster, 'broker', id);
-  const config = brokerConfigOf(cluster, id);
+  const config = cluster.configFile('broker', id);
   writeProperties(config, { ...readProperties(config), 'broker.machine.id': MACHINES[id]! });
   await start(cluster, id);
 }
@@ -84,7 +83,7 @@ async function expectCancellationRejected(cluster: Cluster) {
   await operated.createTopic('moving', [[1, 2, 4]], { 'min.insync.replicas': '2' });
   await operated.milena(['topic', 'reassign', 'moving', '0=3,4']);
   const args = ['topic', 'reassign', 'moving', '--cancel', '-b', addressOf(cluster)];
-  const { stdout, stderr } = await runCommand(process.execPath, [milena, ...args], {
+  const { stdout, stderr } = await runMilena(args, {
     anyExit: true,
     timeoutMs: BOUND_MS,
   });

@@ -1,7 +1,7 @@
 import { deepStrictEqual, equal } from 'node:assert/strict';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson } from '../harness/cluster.ts';
-import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
+import { metadataOf, partitionsOf, produceLines, readAll } from '../harness/clients/kcat.ts';
 import { until } from '../harness/process.ts';
 
 export const title =
@@ -20,7 +20,7 @@ export async function run(_note: Note, { startCluster }: CaseContext) {
   const command = (verb: string, ...args: string[]) =>
     milenaJson('topic', verb, topic, ...args, '--bootstrap-server', cluster.bootstrap);
   const replicas = async () => {
-    const { partitions } = (await metadataOf(cluster.bootstrap, topic)).topics[0]!;
+    const partitions = await partitionsOf(cluster.bootstrap, topic);
     const ordered = partitions.sort((left, right) => left.partition - right.partition);
     return ordered.map((partition) => partition.replicas.map(({ id }) => id));
   };

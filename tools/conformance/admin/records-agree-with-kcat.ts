@@ -5,7 +5,7 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import { adminCallers, adminPackage, grpcurlSecurity, type AdminError } from '../harness/clients/admin-callers.ts';
 import type { AdminRequest, AdminCall, SparseJson } from '../harness/clients/admin-messages.ts';
 import { metadataOf, produceLines } from '../harness/clients/kcat.ts';
-import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
+import { milenaJson, runMilena, type Cluster } from '../harness/cluster.ts';
 import { grpcurl } from '../harness/prerequisites.ts';
 import { expect, run as runProgram, until } from '../harness/process.ts';
 
@@ -134,7 +134,7 @@ async function compareReads(context: Context) {
   for (const [request, ...args] of variants)
     expectSame(`kcat ${args.join(' ')}`, await gatewayRows(context, request), await kcatRows(context, ...args));
   const since = ['consume', topic, '-b', cluster.bootstrap, '--offset', time.toISOString(), '--exit', '-f', '.'];
-  const consumed = await runProgram(process.execPath, [milena, ...since]);
+  const consumed = await runMilena(since);
   expectSame('records that milena consume reads from a time', consumed.stdout.length, records.length);
   const found = await milenaJson('topic', 'search', topic, 'zstd 주문 1', '--admin-server', context.grpc);
   expectSame(
@@ -197,7 +197,7 @@ async function tailThroughFailover(context: Context) {
   tail.stdout.on('data', (chunk: Buffer) => (output.stdout += chunk));
   tail.stderr.on('data', (chunk: Buffer) => (output.stderr += chunk));
   const values = () => [...output.stdout.matchAll(/"value": "tail-(\d+)"/g)].map(([, index]) => Number(index));
-  const produce = (first: number) =>
+  const produceTail = (first: number) =>
     produceLines(
       cluster.bootstrap,
       topic,
@@ -208,9 +208,9 @@ async function tailThroughFailover(context: Context) {
     );
   try {
     await until('the first message of the tail', 30_000, () => output.stdout.includes('nextOffsets'));
-    await produce(0);
+    await produceTail(0);
     cluster.signal('broker', (await metadataOf(cluster.bootstrap, topic)).topics[0]!.partitions[0]!.leader, 'SIGKILL');
-    await produce(300);
+    await produceTail(300);
     await until('600 records in the tail', 60_000, () => values().length >= 600);
     expectSame(
       'tailed records',

@@ -4,8 +4,8 @@ import kafkajs from 'kafkajs';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { metadataOf, produceLines } from '../harness/clients/kcat.ts';
 import { coordinatorOf } from '../harness/clients/offsets-topic.ts';
-import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
-import { expect, run as runCommand, until, withDetails } from '../harness/process.ts';
+import { milena, milenaJson, runMilena, type Cluster } from '../harness/cluster.ts';
+import { expect, until, withDetails } from '../harness/process.ts';
 import { kafkajsSecurity } from '../harness/secured/client-security.ts';
 
 export const title = '`milena consume` prints every record that it can reach while brokers hang, die and return';
@@ -30,7 +30,7 @@ function kafkajsClient({ bootstrap }: Cluster) {
   });
 }
 
-async function createTopic(cluster: Cluster, topic: string, replicaLists: readonly number[][]) {
+async function createAssignedTopic(cluster: Cluster, topic: string, replicaLists: readonly number[][]) {
   const admin = kafkajsClient(cluster).admin();
   await admin.connect();
   const replicaAssignment = replicaLists.map((replicas, partition) => ({ partition, replicas }));
@@ -76,7 +76,7 @@ async function interrupt(consumer: CliConsumer) {
 /** The reader of the output exits right after the first record, before the first periodic commit. */
 async function checkClosedPipe(cluster: Cluster, consumers: CliConsumer[]) {
   const topic = 'pipe';
-  await createTopic(cluster, topic, assignments.slice(0, 1));
+  await createAssignedTopic(cluster, topic, assignments.slice(0, 1));
   await produceLines(cluster.bootstrap, topic, 'read\n');
   const consumer = startConsumer('with a closed pipe', [topic, '-b', cluster.bootstrap, '--group', topic]);
   consumers.push(consumer);
@@ -91,22 +91,22 @@ async function checkClosedPipe(cluster: Cluster, consumers: CliConsumer[]) {
 
 /** Broker 3 hangs. Its partition of one topic goes offline, and its partition of another topic moves to broker 2. */
 async function checkHungBroker(cluster: Cluster, consumers: CliConsumer[], note: Note) {
-  await createTopic(cluster, 'single', [[1], [3]]);
-  await createTopic(cluster, 'moving', [[3, 2, 1]]);
+  await createAssignedTopic(cluster, 'single', [[1], [3]]);
+  await createAssignedTopic(cluster, 'moving', [[3, 2, 1]]);
   const address = (await metadataOf(cluster.bootstrap, 'single')).brokers.find(({ id }) => id === 1)!.name;
-  const produce = (topic: string, partition: string, value: string) =>
-    runCommand(process.execPath, [milena, 'produce', topic, '-p', partition, '-b', address], { input: value });
+  const produceWithCli = (topic: string, partition: string, value: string) =>
+    runMilena(['produce', topic, '-p', partition, '-b', address], { input: value });
   const start = (name: string, ...args: string[]) =>
     consumers[consumers.push(startConsumer(name, [...args, '-b', address])) - 1]!;
   const printed = (consumer: CliConsumer, value: string, withinMs: number) =>
     until(`the consumer ${consumer.name} to print ${value}`, withinMs, () => linesOf(consumer).includes(value));
   const running = start('running', 'single', 'moving');
   const interrupted = start('interrupted', 'single', 'moving');
-  await produce('single', '1', 'before');
+  await produceWithCli('single', '1', 'before');
   for (const consumer of [running, interrupted]) await printed(consumer, 'before', settleMs);
 
   cluster.signal('broker', 3, 'SIGSTOP');
-  await produce('single', '0', 'healthy');
+  await produceWithCli('single', '0', 'healthy');
   await printed(running, 'healthy', promptMs);
   await interrupt(interrupted);
   await until(
@@ -115,7 +115,7 @@ async function checkHungBroker(cluster: Cluster, consumers: CliConsumer[], note:
     async () => (await metadataOf(address, 'single')).brokers.length === 2,
   );
   const fencedAt = performance.now();
-  await produce('moving', '0', 'moved');
+  await produceWithCli('moving', '0', 'moved');
   await printed(running, 'moved', 2 * promptMs);
   note(`a record of the moved partition was printed ${Math.round(performance.now() - fencedAt)} ms after the fencing`);
 
@@ -127,7 +127,7 @@ async function checkHungBroker(cluster: Cluster, consumers: CliConsumer[], note:
   await until('the report of the offline partition', settleMs, () => all.stderr.includes('single-1 has no leader'));
   // Each chunk of the input goes to the next partition that has a leader.
   const chunks = `${'x'.repeat(1_000)}\n`.repeat(300);
-  await runCommand(process.execPath, [milena, 'produce', 'single', '-b', address], { input: chunks });
+  await runMilena(['produce', 'single', '-b', address], { input: chunks });
   cluster.signal('broker', 3, 'SIGCONT');
   await printed(all, 'before', settleMs);
   await interrupt(running);
@@ -141,7 +141,7 @@ async function checkHungBroker(cluster: Cluster, consumers: CliConsumer[], note:
 async function checkFailover(cluster: Cluster, started: CliConsumer[], note: Note) {
   const topic = 'orders';
   const group = 'billing';
-  await createTopic(cluster, topic, assignments);
+  await createAssignedTopic(cluster, topic, assignments);
   const victim = await coordinatorOf(cluster, group);
   const address = (await metadataOf(cluster.bootstrap, topic)).brokers.find(({ id }) => id === victim)!.name;
   const alone = startConsumer('without a group', [topic, '-b', address]);

@@ -74,8 +74,7 @@ async function whileOneDies(cluster: Cluster, matrix: Matrix, running: readonly 
   try {
     await Promise.all(writing.map(({ promise }) => promise));
     const victim = cluster.ids('broker')[0]!;
-    await cluster.kill9('broker', victim);
-    cluster.restart('broker', victim);
+    await cluster.killAndRestart('broker', victim);
     // a client that failed before may have left no topic to wait for
     const wrote = running.filter(
       ({ name }) => !matrix.outcomes.get(name)!.has(Object.keys(behaviours.whileOneDies)[0]!),

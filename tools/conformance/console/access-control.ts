@@ -16,7 +16,7 @@ const PASSWORD = 'a password of alice';
 
 export async function run(note: Note) {
   const directory = await makeSecurityDirectory();
-  const node = await startSecuredNode(directory, { set: { 'process.roles': directory.keys['process.roles']! } });
+  const node = await startSecuredNode(directory, { registry: true });
   try {
     for (const topic of ['orders', 'salaries']) {
       await node.admin(`topic create ${topic}`);

@@ -3,11 +3,11 @@ import { batchesIn, flip, HEADER_BYTES } from '../harness/bit-rot/segment-bytes.
 import { withBrowser } from '../harness/browser.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
-import { milena } from '../harness/cluster.ts';
+import { runMilena } from '../harness/cluster.ts';
 import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
 import { openConsole } from '../harness/console/console-tab.ts';
 import { tableRow } from '../harness/console/table-row.ts';
-import { expect, run as runTool } from '../harness/process.ts';
+import { expect } from '../harness/process.ts';
 
 export const title = 'the web console discards corrupt records that no replica has, after a preview and a confirmation';
 export const needs = ['chromium', 'kcat'];
@@ -20,8 +20,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   try {
     const [id] = cluster.ids('broker');
     const gateway = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
-    const verify = () =>
-      runTool(process.execPath, [milena, 'topic', 'verify', 'orders', '--admin-server', gateway], { anyExit: true });
+    const verify = () => runMilena(['topic', 'verify', 'orders', '--admin-server', gateway], { anyExit: true });
     const admin = adminCalls(consoleUrl(cluster));
     await admin('TopicService/CreateTopic', { topic: { name: 'topics/orders', partitionCount: 1 } });
     for (const value of ['lost', 'intact']) await produceLines(cluster.bootstrap, 'orders', `${value}\n`);

@@ -1,11 +1,12 @@
 import { withBrowser } from '../harness/browser.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
+import { produce } from '../harness/clients/kcat.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
 import { openConsole, type ConsoleTab } from '../harness/console/console-tab.ts';
 import { colouredTexts, expectNoVerdict, navigate, VIEWS } from '../harness/console/outage-views.ts';
 import { tableRow } from '../harness/console/table-row.ts';
-import { expect, run as runTool, until, withDetails, type RunOptions } from '../harness/process.ts';
+import { expect, run as runTool, until, withDetails } from '../harness/process.ts';
 import { clientCredentials } from '../harness/secured/client-security.ts';
 
 export const title =
@@ -74,9 +75,9 @@ async function createResources(cluster: Cluster) {
       name: 'subjects/orders-value',
       schema: { text },
     });
-  const kcat = (args: string[], options?: RunOptions) => runTool('kcat', ['-b', cluster.bootstrap, ...args], options);
-  await kcat(['-P', '-t', 'orders', '-X', 'transactional.id=pay'], { input: 'first order\n' });
-  await kcat(['-G', 'billing', '-X', 'auto.offset.reset=earliest', '-c', '1', 'orders']);
+  await produce(cluster.bootstrap, 'orders', 'first order\n', { settings: ['transactional.id=pay'] });
+  const asGroup = ['-G', 'billing', '-X', 'auto.offset.reset=earliest', '-c', '1', 'orders'];
+  await runTool('kcat', ['-b', cluster.bootstrap, ...asGroup]);
 }
 
 async function showEveryView({ page, visit, checkLayout }: ConsoleTab) {

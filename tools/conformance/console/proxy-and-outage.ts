@@ -28,8 +28,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     await adminCalls(consoleUrl(cluster))('TopicService/CreateTopic', {
       topic: { name: 'topics/orders', replicationFactor: 2 },
     });
-    await cluster.kill9('gateway', gateway);
-    cluster.restart('gateway', gateway, ['--set', 'admin.read.only=true']);
+    await cluster.killAndRestart('gateway', gateway, ['--set', 'admin.read.only=true']);
     await cluster.isReady('gateway', gateway, 60_000);
     await withBrowser(async (browser) => {
       const tab = await openConsole(browser, proxy.url);

@@ -33,7 +33,7 @@ async function operate(
   { bootstrap }: Cluster,
   { proxy }: S3Store,
 ) {
-  const produce = () => produceLines(bootstrap, 'archive', (stdin) => stdin.end('record\n'.repeat(100)));
+  const fillArchive = () => produceLines(bootstrap, 'archive', (stdin) => stdin.end('record\n'.repeat(100)));
   await visit('/topics');
   const dialog = await openDialog('Create topic');
   await dialog.getByLabel('Name').fill('archive');
@@ -42,13 +42,13 @@ async function operate(
   await dialog.getByLabel('Local retention').fill('2h');
   await dialog.getByLabel('Configs').fill('remote.upload.interval.ms=1s');
   await submitDialog();
-  await produce();
+  await fillArchive();
   await page.getByRole('link', { name: 'Tiered storage' }).click();
   await tableRow(page, ['0', 'up to date', '', '0–99']).waitFor();
   await page.getByText('within the local retention (local.retention.ms: 2h)').waitFor();
 
   proxy.fault = 'denied';
-  await produce();
+  await fillArchive();
   await tableRow(page, ['0', 'blocked', '', '0–99']).waitFor();
   await page.getByText('because the object store denies access').waitFor();
   await check();

@@ -2,14 +2,15 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ProcessRole } from '@milena/model';
-import { SERVICE_OF } from '../../build/services.ts';
 import type { Note } from '../harness/case-context.ts';
 import { random } from '../harness/case-random.ts';
 import type { QuorumDescription } from '../harness/clients/controllers.ts';
 import { readAll, type KcatMetadata } from '../harness/clients/kcat.ts';
-import { Cluster, milena, milenaJson, root, type ClusterProcess } from '../harness/cluster.ts';
+import { Cluster, milenaJson, type ClusterProcess } from '../harness/cluster.ts';
+import { configureNode, serverCommand, serviceCommand } from '../harness/milena-node.ts';
+import { dynamicQuorum, nodeProperties, type Listeners } from '../harness/node-properties.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
-import { readProperties, reservePort, writeProperties, type Properties } from '../harness/properties.ts';
+import { freeAddress, freeListeners, readProperties, writeProperties, type Properties } from '../harness/properties.ts';
 import { makeSecurityDirectory, type SecurityDirectory } from '../harness/secured/security-directory.ts';
 
 export const title =
@@ -28,16 +29,13 @@ const COMBINED = 9;
 const RECORDS = 3_000;
 const WAIT_MS = 120_000;
 
-const address = async () => `127.0.0.1:${await reservePort()}`;
-
 /** The keys of all nodes: TLS with roles between them, and a first administrator whose password is in a file. */
 function commonKeys(secured: SecurityDirectory, controllers: string[]): Properties {
   mkdirSync(secured.file('secret'));
   writeFileSync(secured.file('secret/password'), secured.admin['sasl.password']!);
   return {
     ...secured.stores,
-    'controller.listener.names': 'CONTROLLER',
-    'controller.quorum.bootstrap.servers': controllers.join(),
+    ...dynamicQuorum(controllers),
     'storage.auto.format': 'true',
     'controller.quorum.auto.bootstrap': 'true',
     'listener.security.protocol.map': 'CLIENTS:SASL_SSL,INTERNAL:SSL,CONTROLLER:SSL,GRPC:SASL_SSL,HTTP:SASL_SSL',
@@ -52,46 +50,28 @@ function commonKeys(secured: SecurityDirectory, controllers: string[]): Properti
 
 /** Writes the configuration of every node and client, and starts nothing. */
 async function configure(secured: SecurityDirectory) {
-  const controllers = await Promise.all(CONTROLLERS.map(address));
+  const controllers = await Promise.all(CONTROLLERS.map(freeAddress));
   const common = commonKeys(secured, controllers);
   const processes: ClusterProcess[] = [];
-  async function add(
-    roles: [ProcessRole, ...ProcessRole[]],
-    id: number,
-    keys: Properties,
-    listeners: Record<string, string> = {},
-  ) {
+  async function add(roles: [ProcessRole, ...ProcessRole[]], id: number, named: Listeners, keys: Properties = {}) {
     const config = secured.file(`${id}.properties`);
-    const monitor = await address();
+    const listeners = { ...named, monitor: await freeAddress() };
     const [role] = roles;
     const certificate = await secured.certificate(`node-${id}-key`, ...roles.flatMap((each) => ['--role', each]));
-    const own = {
-      'process.roles': roles.join(),
-      'ssl.keystore.location': certificate,
-      'monitor.listeners': `HTTP://${monitor}`,
-    };
-    writeProperties(config, { ...common, ...own, ...keys });
-    const main = roles.length > 1 ? [milena, 'server'] : [join(root, 'dist', 'apps', SERVICE_OF[role], 'main.js')];
-    const argv = [process.execPath, ...main, '--config', config];
-    processes.push({ role, id, listeners: { monitor, ...listeners }, argv, cwd: root });
+    const own = { ...nodeProperties({ roles, listeners }), 'ssl.keystore.location': certificate } satisfies Properties;
+    const argv = roles.length > 1 ? serverCommand(config) : serviceCommand(role, config);
+    processes.push(configureNode({ role, id, listeners, config, argv }, { ...common, ...own, ...keys }));
   }
-  const stateful = (id: number, listeners: string) => ({
-    'node.id': id,
-    'log.dirs': `${dirOf(secured, id)},${dirOf(secured, id)}-b`,
-    listeners,
-  });
-  const clients = await Promise.all(BROKERS.map(address));
-  const api = await address();
-  const brokerListeners = async (client: string) => `CLIENTS://${client},INTERNAL://${await address()}`;
+  const stateful = (id: number) => ({ 'node.id': id, 'log.dirs': `${dirOf(secured, id)},${dirOf(secured, id)}-b` });
+  const ofBroker = () => freeListeners(['CLIENTS', 'INTERNAL']);
+  const brokers = await Promise.all(BROKERS.map(ofBroker));
+  const ofCombined = { ...(await ofBroker()), CONTROLLER: controllers[0]! };
   await Promise.all([
-    ...CONTROLLERS.map((id, at) => add(['controller'], id, stateful(id, `CONTROLLER://${controllers[at]}`))),
-    ...BROKERS.map(async (id, at) => add(['broker'], id, stateful(id, await brokerListeners(clients[at]!)))),
-    add(['gateway'], GATEWAY, { 'admin.listeners': `GRPC://${await address()},HTTP://${api}` }, { api }),
-    add(['zookeeper'], SHIM, { 'zookeeper.listeners': `ZOOKEEPER://${await address()},GRPC://${await address()}` }),
-    add(['broker', 'controller'], COMBINED, {
-      ...stateful(COMBINED, `${await brokerListeners(await address())},CONTROLLER://${controllers[0]}`),
-      'controller.quorum.bootstrap.servers': controllers[0]!,
-    }),
+    ...CONTROLLERS.map((id, at) => add(['controller'], id, { CONTROLLER: controllers[at]! }, stateful(id))),
+    ...BROKERS.map((id, at) => add(['broker'], id, brokers[at]!, stateful(id))),
+    add(['gateway'], GATEWAY, await freeListeners(['GRPC', 'HTTP'])),
+    add(['zookeeper'], SHIM, await freeListeners(['ZOOKEEPER', 'GRPC'])),
+    add(['broker', 'controller'], COMBINED, ofCombined, { ...stateful(COMBINED), ...dynamicQuorum([controllers[0]!]) }),
   ]);
   writeProperties(secured.file('plain.kcat.conf'), { ...secured.admin, 'sasl.mechanism': 'PLAIN' });
   writeProperties(secured.file('plain.properties'), {
@@ -99,7 +79,8 @@ async function configure(secured: SecurityDirectory) {
     'sasl.mechanism': 'PLAIN',
     'sasl.jaas.config': `org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="${secured.admin['sasl.password']}";`,
   });
-  const cluster = new Cluster({ ready: { bootstrap: clients.join(), processes }, data: secured.file(''), errors: [] });
+  const bootstrap = brokers.map(({ CLIENTS }) => CLIENTS).join();
+  const cluster = new Cluster({ ready: { bootstrap, processes }, data: secured.file(''), errors: [] });
   return { cluster, secured, controllers: controllers.join() };
 }
 
@@ -166,7 +147,7 @@ function untilFullIsr(setup: Setup) {
 }
 
 /** Creates a topic and fills it, as the administrator from the password file. */
-async function produce(setup: Setup) {
+async function fillOrders(setup: Setup) {
   const { cluster, secured } = setup;
   const options = ['-b', cluster.bootstrap, '--command-config', secured.file('plain.properties')];
   await milenaJson('topic', 'create', 'orders', '--partitions', '3', '--replication-factor', '3', ...options);
@@ -182,7 +163,7 @@ async function checkStateless({ cluster, secured }: Setup, { observers }: Quorum
   const { stdout } = await runCommand('curl', [
     ...['-sS', '--cacert', secured.file('ca.crt'), '-u', `admin:${secured.admin['sasl.password']}`],
     ...['-H', 'content-type: application/json', '-d', '{}'],
-    `https://${cluster.listener('gateway', GATEWAY, 'api')}/milena.admin.v1.TopicService/ListTopics`,
+    `https://${cluster.listener('gateway', GATEWAY, 'HTTP')}/milena.admin.v1.TopicService/ListTopics`,
   ]);
   expect(stdout.includes('orders'), `the gateway does not list the topic: ${stdout}`);
 }
@@ -210,7 +191,7 @@ export async function run(note: Note) {
   try {
     await form(setup, note);
     const { clusterId } = await untilThreeVoters(setup);
-    await produce(setup);
+    await fillOrders(setup);
     await checkStateless(setup, await untilThreeVoters(setup));
     await wipe(setup, 'broker', 1);
     await untilFullIsr(setup);
@@ -228,8 +209,7 @@ export async function run(note: Note) {
     await untilFullIsr(setup);
     // Only the broker that lost its disk is left to serve the records.
     for (const id of [2, 3]) {
-      cluster.signal('broker', id, 'SIGTERM');
-      await cluster.exited('broker', id, 20_000);
+      await cluster.terminate('broker', id, 20_000);
     }
     const rows = await readAll(cluster.bootstrap, 'orders', { configFile: secured.file('plain.kcat.conf') });
     const distinct = new Set(rows.map(([, , value]) => value)).size;

@@ -2,8 +2,8 @@ import { deepStrictEqual } from 'node:assert';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeQuorum, type QuorumDescription } from '../harness/clients/controllers.ts';
-import { milena, milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
-import { expect, run as runCommand, until } from '../harness/process.ts';
+import { milenaJson, runMilena, startCluster, type Cluster } from '../harness/cluster.ts';
+import { expect, until } from '../harness/process.ts';
 
 export const title = 'the CLI finds its cluster in a profile, and describes and changes the quorum through a broker';
 export const needs = [];
@@ -21,7 +21,7 @@ async function checkDefaultProfile(cluster: Cluster) {
   mkdirSync(profiles, { recursive: true });
   const write = (text: string) => writeFileSync(join(profiles, 'default.properties'), text);
   const env = { XDG_CONFIG_HOME: cluster.data, MILENA_PROFILE: '' };
-  const cli = (args: string[], input?: string) => runCommand(process.execPath, [milena, ...args], { env, input });
+  const cli = (args: string[], input?: string) => runMilena(args, { env, input });
   write(`bootstrap.servers=${cluster.bootstrap}\n`);
   await cli(['topic', 'create', 'orders']);
   await cli(['produce', 'orders'], 'hello\n');
@@ -44,7 +44,7 @@ async function checkQuorumThroughBroker(cluster: Cluster) {
   await until(`${id} to be an observer`, 60_000, async () =>
     (await quorum('describe')).observers.some((observer) => observer.id === id),
   );
-  const again = await runCommand(process.execPath, [milena, 'quorum', ...remove, '-b', cluster.bootstrap], {
+  const again = await runMilena(['quorum', ...remove, '-b', cluster.bootstrap], {
     anyExit: true,
   });
   expect(again.code === 3, `removing an observer exited with ${again.code}: ${again.stderr}`);

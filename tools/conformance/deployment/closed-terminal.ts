@@ -42,8 +42,7 @@ async function runOnTerminal(cluster: Cluster, format: string) {
 export async function run() {
   const cluster = await startCluster({ controllers: 1, brokers: 2 });
   try {
-    cluster.signal('broker', 1, 'SIGTERM');
-    await cluster.exited('broker', 1, 30_000);
+    await cluster.terminate('broker', 1, 30_000);
     for (const format of ['', 'json']) await runOnTerminal(cluster, format);
   } finally {
     await cluster.stop();

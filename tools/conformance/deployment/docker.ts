@@ -57,14 +57,14 @@ function composeProject(engine: DockerEngine) {
   async function up() {
     await compose('up', '--detach', '--no-build');
     await untilSlowly('every service to be healthy or to exit with 0', 120_000, async () =>
-      (await containers()).map(isReady).every(Boolean),
+      (await containers()).map(isContainerUp).every(Boolean),
     );
   }
   return { compose, containers, up };
 }
 
 /** Whether a container of the project is in its final state. Throws if it has failed. */
-function isReady({ Name, State, RestartCount }: Inspected) {
+function isContainerUp({ Name, State, RestartCount }: Inspected) {
   expect(State.ExitCode === 0 && RestartCount === 0, `${Name} has exited with ${State.ExitCode} or was restarted`);
   if (Name.includes('first-traces')) return State.Status === 'exited';
   return Name.includes('jaeger') ? State.Running : State.Health?.Status === 'healthy';
@@ -140,7 +140,7 @@ async function checkFormattedNodes(engine: DockerEngine) {
     await docker(['start', controller]);
     await docker(['run', '-d', '--name', broker, '--read-only', ...asBroker, '-e', 'CLUSTER_ID=images', 'milena-cli']);
     await untilSlowly('the controller and the broker to be healthy', 120_000, async () =>
-      (await inspect(engine, controller, broker)).map(isReady).every(Boolean),
+      (await inspect(engine, controller, broker)).map(isContainerUp).every(Boolean),
     );
     await docker(['stop', broker]);
 

@@ -2,7 +2,6 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { configOf } from '../harness/clients/controllers.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import {
   eraseControllers,
@@ -23,18 +22,13 @@ export const timeoutMs = 300_000;
 /** Longer than the time for which empty controllers listen for the nodes of an existing cluster. */
 const FOUNDING_MS = 8_000;
 
-function brokerConfigOf(cluster: Cluster, id: number) {
-  const { argv } = cluster.process('broker', id);
-  return argv[argv.indexOf('--config') + 1]!;
-}
-
 function configure(path: string, keys: Properties) {
   writeProperties(path, { ...readProperties(path), 'storage.auto.format': 'true', ...keys });
 }
 
 function startEmptyControllers(cluster: Cluster, keys: Properties) {
   for (const id of cluster.ids('controller')) {
-    configure(configOf(cluster, id), { 'controller.quorum.auto.bootstrap': 'true', ...keys });
+    configure(cluster.configFile('controller', id), { 'controller.quorum.auto.bootstrap': 'true', ...keys });
     cluster.restart('controller', id);
   }
 }
@@ -44,7 +38,7 @@ async function expectWaiting(cluster: Cluster, reason: RegExp) {
   for (const id of ids) await untilNotReady(cluster, 'controller', id, reason);
   await delay(FOUNDING_MS);
   const isFormatted = (id: number) =>
-    existsSync(join(readProperties(configOf(cluster, id))['log.dirs']!, 'meta.properties'));
+    existsSync(join(readProperties(cluster.configFile('controller', id))['log.dirs']!, 'meta.properties'));
   expect(!ids.some(isFormatted), 'the controllers founded a cluster');
 }
 
@@ -66,7 +60,7 @@ export async function run(_note: Note, { startCluster }: CaseContext) {
 
     // With empty brokers, this is a first installation.
     for (const id of brokers) {
-      const config = brokerConfigOf(cluster, id);
+      const config = cluster.configFile('broker', id);
       configure(config, {});
       rmSync(readProperties(config)['log.dirs']!, { recursive: true });
       cluster.restart('broker', id);

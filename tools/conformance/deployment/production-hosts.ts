@@ -51,7 +51,7 @@ const partitions = 6;
 const WITHIN_MS = 240_000;
 const page = readPage(PRODUCTION_PAGE);
 const [clusterFile] = codeBlocks(PRODUCTION_PAGE, 'yaml');
-const listedHosts: { name: string; roles: ProcessRole[] }[] = parse(clusterFile!).hosts;
+const { hosts: listedHosts }: { hosts: { name: string; roles: ProcessRole[] }[] } = parse(clusterFile!);
 /** The commands of the numbered sections, of which the last verifies the cluster. */
 const steps = page
   .split(/^## /m)
@@ -141,7 +141,7 @@ function checkedPlan(operator: Operator, dryRun: string) {
 }
 
 /** Kills the active controller, which systemd must start again. */
-async function failOver({ operator, machines }: Context) {
+async function killControllerUnit({ operator, machines }: Context) {
   const [, commands] = sectionOf('Test a failover').split(/^```.*\n/m);
   const before = (await machines.events()).length;
   const { stdout } = await operator.run(`${commands}echo "killed $leader"`);
@@ -253,7 +253,7 @@ async function replaceBrokerDisk(context: Context) {
 }
 
 const OPERATIONS = {
-  failover: failOver,
+  failover: killControllerUnit,
   'rolling restart': rollingRestart,
   reboots: reboot,
   "a controller's disk": replaceControllerDisk,

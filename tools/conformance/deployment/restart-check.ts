@@ -1,9 +1,9 @@
 import type { ProcessRole } from '@milena/model';
 import type { Note } from '../harness/case-context.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
-import { metadataOf } from '../harness/clients/kcat.ts';
+import { partitionsOf } from '../harness/clients/kcat.ts';
 import { clusterKinds } from '../harness/cluster-kinds.ts';
-import { milena, milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
+import { createTopic, milena, startCluster, type Cluster } from '../harness/cluster.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { expect, run as execute, until } from '../harness/process.ts';
 
@@ -70,21 +70,15 @@ async function expectExit(cluster: Cluster, code: number, ...args: string[]) {
   return result.stdout + result.stderr;
 }
 
-function createTopic(cluster: Cluster, name: string, replicationFactor: number) {
-  const sizes = ['--partitions', '3', '--replication-factor', `${replicationFactor}`];
-  return milenaJson('topic', 'create', name, ...sizes, '-b', cluster.bootstrap);
-}
-
 async function stop(cluster: Cluster, role: ProcessRole, id: number) {
-  cluster.signal(role, id, 'SIGTERM');
-  await cluster.exited(role, id, withinMs);
+  await cluster.terminate(role, id, withinMs);
 }
 
 const losesMinIsr = ({ underMinIsr }: Check) => underMinIsr?.count === 3;
 const losesMajority = ({ quorum }: Check) => quorum?.remainingVoters.length === 1;
 
 async function brokers(cluster: Cluster) {
-  await createTopic(cluster, 'single', 1);
+  await createTopic(cluster.bootstrap, 'single', { partitions: 3, replicas: 1 });
   await untilCheck(cluster, 'broker', 1, 'a warning', ({ safe, neverSafe }) => safe && neverSafe!.count === 1);
   await expectExit(cluster, 1, '1', '--strict');
   await expectExit(cluster, 3, '77', '--wait');
@@ -105,7 +99,7 @@ async function brokers(cluster: Cluster) {
 
   // Broker 3 can register again when it is fenced.
   await until('broker 3 to be fenced', withinMs, async () =>
-    (await metadataOf(cluster.bootstrap, 'orders')).topics[0]!.partitions.every(({ isrs }) => isrs.length === 2),
+    (await partitionsOf(cluster.bootstrap, 'orders')).every(({ isrs }) => isrs.length === 2),
   );
 
   // Broker 3 cannot rejoin the ISR of a partition whose leader is paused.
@@ -157,7 +151,7 @@ async function restartOne(cluster: Cluster, accepts: Accepts) {
 
 /** After all nodes were killed, two become ready although a partition on the third has no leader. */
 async function coldStart(cluster: Cluster) {
-  await createTopic(cluster, 'single', 1);
+  await createTopic(cluster.bootstrap, 'single', { partitions: 3, replicas: 1 });
   for (const id of [1, 2, 3]) cluster.signal('broker', id, 'SIGKILL');
   for (const id of [1, 2, 3]) await cluster.exited('broker', id, withinMs);
   for (const id of [1, 2]) cluster.restart('broker', id);
@@ -167,7 +161,7 @@ async function coldStart(cluster: Cluster) {
 async function on(starting: Promise<Cluster>, scenario: (cluster: Cluster) => Promise<void>) {
   const cluster = await starting;
   try {
-    await createTopic(cluster, 'orders', 3);
+    await createTopic(cluster.bootstrap, 'orders', { partitions: 3, replicas: 3 });
     for (const id of cluster.ids('broker')) await untilInSync(cluster, 'broker', id);
     await scenario(cluster);
   } finally {

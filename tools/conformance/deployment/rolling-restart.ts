@@ -3,12 +3,11 @@ import type { Quorum } from '@milena/proto/admin/quorum';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
 import type { SparseJson } from '../harness/clients/admin-messages.ts';
-import { configOf, startJoiner } from '../harness/clients/controllers.ts';
+import { startJoiner } from '../harness/clients/controllers.ts';
 import { disksAgree } from '../harness/clients/metadata-on-disks.ts';
 import { startWriters } from '../harness/clients/metadata-writers.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, until } from '../harness/process.ts';
-import { fetchFrom } from '../harness/secured/client-security.ts';
 
 export const title =
   'no admin write fails or is lost during rolling restarts of controllers and brokers, and controller replacement';
@@ -48,19 +47,11 @@ function untilLevel(cluster: Cluster, ids: number[]) {
   );
 }
 
-async function isReady(cluster: Cluster, role: ProcessRole, id: number) {
-  const monitor = cluster.monitor(role, id);
-  return (
-    (await fetchFrom(monitor, '/readyz', { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200
-  );
-}
-
 async function restartOne(cluster: Cluster, role: ProcessRole, id: number) {
-  cluster.signal(role, id, 'SIGTERM');
-  const code = await cluster.exited(role, id, 20_000);
+  const code = await cluster.terminate(role, id, 20_000);
   expect(code === undefined || code === 0, `${role} ${id} ended with code ${code}`);
   cluster.restart(role, id);
-  await until(`${role} ${id} to be ready`, 30_000, () => isReady(cluster, role, id));
+  await cluster.isReady(role, id, 30_000);
 }
 
 async function restartControllers(cluster: Cluster, ids: number[]) {
@@ -135,7 +126,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     });
     expect(!voters.some((id) => first.includes(id)), `old voters are left: ${voters}`);
     expect(
-      configOf(cluster, voters[0]!) !== configOf(cluster, first[0]!),
+      cluster.configFile('controller', voters[0]!) !== cluster.configFile('controller', first[0]!),
       'the new controllers have files of their own',
     );
     const writers = await load.stop();

@@ -38,7 +38,7 @@ async function untilRecovered(cluster: Cluster, load: Load) {
   await until('more acknowledgements', WITHIN_MS, () => load.rows().length > before + 100);
 }
 
-async function createTopic(cluster: Cluster, release: Release, name: string) {
+async function createTopicWithRelease(cluster: Cluster, release: Release, name: string) {
   const settings = ['--partitions', `${partitions}`, '--replication-factor', '3', '--config', 'min.insync.replicas=2'];
   await runCommand(release.cli!.command, ['topic', 'create', name, ...settings, '-b', cluster.bootstrap]);
 }
@@ -75,7 +75,7 @@ export async function run(note: Note) {
     const counts = { controller: 3, broker: 3, gateway: 1, zookeeper: 1, registry: 2 };
     started = await startArchiveCluster({ release: previous, counts, directory: at('data') });
     const { cluster, switchTo } = started;
-    await createTopic(cluster, previous, topic);
+    await createTopicWithRelease(cluster, previous, topic);
     load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 200, directory });
     await untilRecovered(cluster, load);
     const schemaIds = new Map<number, string>();
@@ -94,7 +94,7 @@ export async function run(note: Note) {
           await registerSchemas(cluster, schemaIds);
         }
         // Metadata that is written by this mix of versions must be readable by all later ones.
-        await createTopic(cluster, release, `${name}-${role}`);
+        await createTopicWithRelease(cluster, release, `${name}-${role}`);
       }
       note(`${name} of 10 nodes: ${((performance.now() - startedMs) / 1000).toFixed(0)} s`);
     }

@@ -1,13 +1,20 @@
 import { spawn } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ProcessRole } from '@milena/model';
+import { SERVICE_OF } from '../../build/services.ts';
 import type { Note } from '../harness/case-context.ts';
 import { health } from '../harness/clients/grpc-health.ts';
-import { milena, root } from '../harness/cluster.ts';
+import { configureNode, formatNode, randomClusterId, serviceCommand } from '../harness/milena-node.ts';
+import { nodeProperties, plaintextBroker, staticQuorum, type Listeners } from '../harness/node-properties.ts';
 import { expect, run as runCommand, until, withDetails } from '../harness/process.ts';
-import { reservePort, writeProperties, type Properties, type AnyProperties } from '../harness/properties.ts';
+import {
+  freeAddress,
+  freeListeners,
+  writeProperties,
+  type AnyProperties,
+  type Properties,
+} from '../harness/properties.ts';
 import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title =
@@ -25,68 +32,29 @@ const stopWithinMs = 10_000;
  * controllers.
  */
 async function services(directory: string) {
-  const address = async () => `127.0.0.1:${await reservePort()}`;
-  const controller = await address();
-  const voters = [controller, await address(), await address()];
-  const absent = [await address(), await address(), await address()];
-  const quorum = (addresses: string[]) => ({
-    'controller.listener.names': 'CONTROLLER',
-    'controller.quorum.voters': addresses.map((each, index) => `${101 + index}@${each}`).join(','),
-  });
-  function service(
-    app: string,
-    id: number,
-    role: ProcessRole,
-    { grpc, monitor, ...keys }: Properties & { grpc: string; monitor: string },
-  ) {
-    return {
-      app,
-      grpc,
-      monitor,
-      properties: {
-        'process.roles': role,
-        'node.id': `${id}`,
-        'log.dirs': join(directory, app, 'data'),
-        ...(role === 'controller' ? quorum(voters) : quorum(absent)),
-        'monitor.listeners': `HTTP://${monitor}`,
-        ...keys,
-      } satisfies Properties,
+  const threeVoters = () =>
+    Promise.all([101, 102, 103].map(async (id) => ({ id, listeners: await freeListeners(['CONTROLLER']) })));
+  const voters = await threeVoters();
+  const absent = await threeVoters();
+  /** `grpc` names the listener with the health service. */
+  async function service(role: ProcessRole, id: number, grpc: string, named: Listeners) {
+    const app = SERVICE_OF[role];
+    const monitor = await freeAddress();
+    const listeners = { ...named, monitor };
+    const properties: Properties = {
+      ...nodeProperties({ roles: [role], id, listeners }),
+      ...staticQuorum(role === 'controller' ? voters : absent),
+      ...(role === 'broker' && plaintextBroker(listeners)),
+      'log.dirs': join(directory, app, 'data'),
     };
+    return { app, role, id, listeners, grpc: named[grpc]!, monitor, properties };
   }
-  const internal = await address();
-  const gatewayGrpc = await address();
-  const shimGrpc = await address();
-  const registryGrpc = await address();
-  const brokerListeners = `PLAINTEXT://${await address()},INTERNAL://${internal}`;
   return [
-    service('controller-quorum', 101, 'controller', {
-      grpc: controller,
-      monitor: await address(),
-      listeners: `CONTROLLER://${controller}`,
-    }),
-    service('broker', 1, 'broker', {
-      grpc: internal,
-      monitor: await address(),
-      listeners: brokerListeners,
-      'advertised.listeners': brokerListeners,
-      'inter.broker.listener.name': 'INTERNAL',
-      'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT',
-    }),
-    service('admin-gateway', 201, 'gateway', {
-      grpc: gatewayGrpc,
-      monitor: await address(),
-      'admin.listeners': `GRPC://${gatewayGrpc},HTTP://${await address()}`,
-    }),
-    service('zookeeper-shim', 301, 'zookeeper', {
-      grpc: shimGrpc,
-      monitor: await address(),
-      'zookeeper.listeners': `ZOOKEEPER://${await address()},GRPC://${shimGrpc}`,
-    }),
-    service('schema-registry', 401, 'registry', {
-      grpc: registryGrpc,
-      monitor: await address(),
-      'schema.registry.listeners': `HTTP://${await address()},GRPC://${registryGrpc}`,
-    }),
+    await service('controller', 101, 'CONTROLLER', voters[0]!.listeners),
+    await service('broker', 1, 'INTERNAL', await freeListeners(['PLAINTEXT', 'INTERNAL'])),
+    await service('gateway', 201, 'GRPC', await freeListeners(['GRPC', 'HTTP'])),
+    await service('zookeeper', 301, 'GRPC', await freeListeners(['ZOOKEEPER', 'GRPC'])),
+    await service('registry', 401, 'GRPC', await freeListeners(['HTTP', 'GRPC'])),
   ];
 }
 
@@ -99,29 +67,13 @@ async function page(monitor: string, path: string) {
   return response.status;
 }
 
-const main = (app: string) => join(root, 'dist', 'apps', app, 'main.js');
-
-async function aloneAndStopped({ app, grpc, monitor, properties }: Service, directory: string, note: Note) {
-  mkdirSync(join(directory, app));
+async function aloneAndStopped(service: Service, directory: string, note: Note) {
+  const { app, role, grpc, monitor, properties } = service;
   const config = join(directory, app, 'server.properties');
-  writeProperties(config, properties);
+  const { argv, cwd } = configureNode({ ...service, config, argv: serviceCommand(role, config) }, properties);
   // stateless services get the cluster ID from the quorum
-  if (app === 'controller-quorum' || app === 'broker') {
-    const { stdout } = await runCommand(process.execPath, [milena, 'storage', 'random-uuid']);
-    await runCommand(process.execPath, [
-      milena,
-      'storage',
-      'format',
-      '--cluster-id',
-      stdout.trim(),
-      '--config',
-      config,
-    ]);
-  }
-  const child = spawn(process.execPath, [main(app), '--config', config], {
-    cwd: root,
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
+  if (role === 'controller' || role === 'broker') await formatNode(config, { clusterId: await randomClusterId() });
+  const child = spawn(argv[0]!, argv.slice(1), { cwd, stdio: ['ignore', 'ignore', 'pipe'] });
   let log = '';
   child.stderr.on('data', (chunk) => (log = (log + chunk).slice(-4000)));
   try {
@@ -147,11 +99,10 @@ async function aloneAndStopped({ app, grpc, monitor, properties }: Service, dire
   } finally {
     child.kill('SIGKILL');
   }
-  return config;
 }
 
 /** An invalid, a missing and a misspelt config key each cause exit code 2 and one line that names the key. */
-async function badKeys({ app, properties }: Service, directory: string, note: Note) {
+async function badKeys({ app, role, properties }: Service, directory: string, note: Note) {
   const { 'process.roles': _roles, ...withoutRoles } = properties;
   const bad: [string, AnyProperties][] = [
     ['node.id', { ...properties, 'node.id': 'seven' }],
@@ -161,10 +112,8 @@ async function badKeys({ app, properties }: Service, directory: string, note: No
   for (const [key, each] of bad) {
     const config = join(directory, app, 'bad.properties');
     writeProperties(config, each);
-    const outcome = await runCommand(process.execPath, [main(app), '--config', config], {
-      anyExit: true,
-      timeoutMs: 10_000,
-    });
+    const [node, ...args] = serviceCommand(role, config);
+    const outcome = await runCommand(node!, args, { anyExit: true, timeoutMs: 10_000 });
     const lines = outcome.stderr.trim().split('\n');
     expect(
       outcome.code === 2,

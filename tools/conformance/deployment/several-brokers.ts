@@ -2,9 +2,8 @@ import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { brokerConfigOf } from '../harness/clients/brokers.ts';
-import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
-import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
+import { partitionsOf, produceLines, readAll } from '../harness/clients/kcat.ts';
+import { createTopic, milena, runMilena, type Cluster } from '../harness/cluster.ts';
 import { freePortStep } from '../harness/free-port-step.ts';
 import { metricsLinter } from '../harness/prerequisites.ts';
 import { capture, expect, run as execute, until } from '../harness/process.ts';
@@ -48,7 +47,7 @@ class Machine {
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
-    this.config = brokerConfigOf(cluster, 3);
+    this.config = cluster.configFile('broker', 3);
     this.brokersDir = join(readProperties(this.config)['log.dirs']!, 'brokers');
   }
 
@@ -61,8 +60,7 @@ class Machine {
   async stop(signalledIds: readonly number[] = []) {
     const startedMs = performance.now();
     for (const id of signalledIds) process.kill(this.pidOf(id), 'SIGINT');
-    this.cluster.signal('broker', 3, 'SIGTERM');
-    const code = await this.cluster.exited('broker', 3, withinMs);
+    const code = await this.cluster.terminate('broker', 3, withinMs);
     expect(code === 0 || code === undefined, `the command exited with ${code}`);
     return Math.round(performance.now() - startedMs);
   }
@@ -94,7 +92,7 @@ class Machine {
     let text = '';
     await until(`${path} to match ${pattern}`, withinMs, async () =>
       pattern.test((text = (await this.get(path)).text)),
-    ).catch((error) => expect(false, `${error.message}; it has: ${text.slice(0, 2_000)}`));
+    ).catch((error: Error) => expect(false, `${error.message}; it has: ${text.slice(0, 2_000)}`));
     return text;
   }
 
@@ -102,12 +100,12 @@ class Machine {
 
   admin(...args: string[]) {
     const gateway = this.cluster.listener('gateway', this.cluster.ids('gateway')[0]!, 'GRPC');
-    return execute(process.execPath, [milena, ...args, '--admin-server', gateway], { timeoutMs: 2 * withinMs });
+    return runMilena([...args, '--admin-server', gateway], { timeoutMs: 2 * withinMs });
   }
 }
 
 async function replicasOf(cluster: Cluster) {
-  const { partitions } = (await metadataOf(cluster.bootstrap, topic)).topics[0]!;
+  const partitions = await partitionsOf(cluster.bootstrap, topic);
   return partitions.map(({ replicas }) => replicas.map(({ id }) => id));
 }
 
@@ -199,17 +197,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, gateways: 1, readyWithinMs: withinMs });
   try {
     const machine = new Machine(cluster);
-    await milenaJson(
-      'topic',
-      'create',
-      topic,
-      '--partitions',
-      '6',
-      '--replication-factor',
-      '3',
-      '-b',
-      cluster.bootstrap,
-    );
+    await createTopic(cluster.bootstrap, topic, { partitions: 6, replicas: 3 });
     const lines = Array.from({ length: records }, (_, index) => `key-${index}:${index}\n`).join('');
     await produceLines(cluster.bootstrap, topic, (stdin) => stdin.end(lines), { isKeyed: true });
     await raise(machine, note);

@@ -101,8 +101,7 @@ async function traceServices(cluster: Cluster, directory: string) {
   for (const service of SERVICES.toReversed()) {
     const role = ROLES[service]!;
     const id = cluster.ids(role)[0]!;
-    cluster.signal(role, id, 'SIGTERM');
-    await cluster.exited(role, id, 30_000);
+    await cluster.terminate(role, id, 30_000);
     const { argv, cwd } = cluster.process(role, id);
     // With -D the service is the child process, so that it receives the signal.
     const args = ['-D', '-f', '-qq', '-s', '0', '-o', join(directory, `${service}.trace`), ...argv];

@@ -2,7 +2,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startApacheKafka } from '../harness/apache-kafka.ts';
 import type { Note } from '../harness/case-context.ts';
-import { brokerConfigOf } from '../harness/clients/brokers.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import type { KmsgResponse } from '../harness/differential/kafka-protocol/kmsg-responses.ts';
 import { newProducer } from '../harness/differential/kafka-protocol/producer-ids.ts';
@@ -176,9 +175,8 @@ async function compareAfterCrash(note: Note) {
   };
   const milena = await startCombinedNodes({ count: 1, set });
   const state = await stateAfterCrash(milena.bootstrap, async () => {
-    await untilCheckpointed(readProperties(brokerConfigOf(milena, 1))['log.dirs']!);
-    await milena.kill9('broker', 1);
-    milena.restart('broker', 1);
+    await untilCheckpointed(readProperties(milena.configFile('broker', 1))['log.dirs']!);
+    await milena.killAndRestart('broker', 1);
     await milena.isReady('broker', 1, boundMs);
   }).finally(() => milena.stop());
   expectAlike(reference, state, note);

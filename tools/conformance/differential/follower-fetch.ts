@@ -82,9 +82,10 @@ async function prepare(leader: RecordingKafkaClient, follower: RecordingKafkaCli
       const { Topics } = await broker.request('ListOffsets', 8, offsetOf(topic, timestamp, [0], more));
       return Topics?.[0].Partitions[0].Offset === offset;
     });
-  const produce = (value: string) => leader.request('Produce', 9, recordsTo(topic, recordBatch([value]), { acks: 1 }));
+  const appendToLeader = (value: string) =>
+    leader.request('Produce', 9, recordsTo(topic, recordBatch([value]), { acks: 1 }));
   await expectOffset(leader, -1, 0);
-  for (const value of ['a', 'b']) await produce(value);
+  for (const value of ['a', 'b']) await appendToLeader(value);
   await expectOffset(leader, -1, 2);
   await leader.request('DeleteRecords', 2, {
     TimeoutMillis: 5_000,
@@ -92,7 +93,7 @@ async function prepare(leader: RecordingKafkaClient, follower: RecordingKafkaCli
   });
   await expectOffset(follower, -2, 1, { ReplicaID: debuggingId });
   pauseThird();
-  for (const value of ['c', 'd']) await produce(value);
+  for (const value of ['c', 'd']) await appendToLeader(value);
   // The leader knows that the follower has the whole log once it names that follower for the log end offset.
   await until('the follower to copy the uncommitted records', boundMs, async () => {
     const { Topics } = await leader.request('Fetch', 12, fetching({ Topic: topic }, 4, { Rack: 'rack-2' }));

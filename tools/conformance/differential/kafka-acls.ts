@@ -2,7 +2,7 @@ import { startApacheKafka } from '../harness/apache-kafka.ts';
 import type { Note } from '../harness/case-context.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { expect } from '../harness/process.ts';
-import { reservePort, withListener } from '../harness/properties.ts';
+import { freeAddress, withListener } from '../harness/properties.ts';
 import { comparison } from '../harness/differential/kafka-acls/comparison.ts';
 
 export const title =
@@ -23,7 +23,7 @@ const guardedAt = (address: string) => (properties: Record<string, string>) => (
 });
 
 export async function run(note: Note) {
-  const guarded = [`127.0.0.1:${await reservePort()}`, `127.0.0.1:${await reservePort()}`] as const;
+  const guarded = [await freeAddress(), await freeAddress()] as const;
   const kafka = await startApacheKafka({ set: guardedAt(guarded[0]) });
   let milena;
   try {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { startFlinkCopier } from '../harness/clients/flink-copier.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
 import { expect, until, withDetails } from '../harness/process.ts';
@@ -23,8 +23,7 @@ async function copyThrough({ cluster, strategy }: { cluster: Cluster; strategy: 
   const input = `${strategy}-input`;
   const output = `${strategy}-output`;
   for (const topic of [input, output]) {
-    const shape = ['--partitions', '2', '--replication-factor', '3'];
-    await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
+    await createTopic(bootstrap, topic, { partitions: 2, replicas: 3 });
   }
   const start = () => startFlinkCopier({ bootstrap, input, output, directory: join(data, strategy), strategy });
   let copier = start();

@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { startWorker } from '../harness/clients/connect.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { expect, until, withDetails } from '../harness/process.ts';
@@ -61,8 +61,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     for (const name of ['first', 'second']) workers.push(await startWorker({ bootstrap, directory: data, name }));
     await Promise.all(workers.map((worker) => worker.isReady()));
     writeFileSync(input, '');
-    const shape = ['--partitions', '1', '--replication-factor', '3'];
-    await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
+    await createTopic(bootstrap, topic, { partitions: 1, replicas: 3 });
     const worker = workers[1]!;
     await worker.request('/connectors/source/config', 'PUT', connector('Source', { file: input, topic }));
     await worker.isRunning('source');

@@ -19,8 +19,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const shim = cluster.ids('zookeeper')[0]!;
   const options = { zookeeper: cluster.listener('zookeeper', shim, 'ZOOKEEPER'), classPath: kafka3ClassPath() };
   const restartShim = async () => {
-    await cluster.kill9('zookeeper', shim);
-    cluster.restart('zookeeper', shim, ['--set', `${KEY}=none`]);
+    await cluster.killAndRestart('zookeeper', shim, ['--set', `${KEY}=none`]);
     await cluster.isReady('zookeeper', shim, WITHIN_MS);
   };
   let kafka;

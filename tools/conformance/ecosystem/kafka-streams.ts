@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
 import { startWordCounter } from '../harness/clients/word-counter.ts';
@@ -31,9 +31,11 @@ const settings = [
 async function createTopics(bootstrap: string, application: string) {
   const policies = { lines: 'delete', counts: 'delete', centuries: 'delete', described: 'delete' };
   for (const [topic, policy] of Object.entries({ ...policies, colours: 'compact', shapes: 'compact' })) {
-    const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
-    const config = ['--config', `cleanup.policy=${policy}`, '--bootstrap-server', bootstrap];
-    await milenaJson('topic', 'create', `${application}-${topic}`, ...shape, ...config);
+    await createTopic(bootstrap, `${application}-${topic}`, {
+      partitions,
+      replicas: 3,
+      configs: [`cleanup.policy=${policy}`],
+    });
   }
   for (const table of ['colours', 'shapes']) {
     const rows = words.map((word) => `${word}:${word}'s\n`).join('');

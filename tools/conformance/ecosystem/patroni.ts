@@ -4,10 +4,10 @@ import type { ProcessRole } from '@milena/model';
 import { parse } from 'yaml';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startPatroni } from '../harness/clients/patroni.ts';
-import { milena, type Cluster } from '../harness/cluster.ts';
+import { runMilena, type Cluster } from '../harness/cluster.ts';
 import { codeBlocks } from '../harness/page-commands.ts';
 import { psql } from '../harness/postgres.ts';
-import { expect, run as runCommand, withDetails } from '../harness/process.ts';
+import { expect, withDetails } from '../harness/process.ts';
 import { clientCredentials } from '../harness/secured/client-security.ts';
 
 type Member = Awaited<ReturnType<typeof startPatroni>>;
@@ -34,7 +34,7 @@ async function configOf(cluster: Cluster) {
   expect(config !== undefined && tls !== undefined, `${PAGE} lacks a configuration of Patroni`);
   config.zookeeper.hosts = cluster.ids('zookeeper').map((id) => cluster.listener('zookeeper', id, 'ZOOKEEPER'));
   if (clientCredentials() === undefined) return config;
-  await runCommand(process.execPath, [milena, 'certificate', security, 'patroni']);
+  await runMilena(['certificate', security, 'patroni']);
   return { ...config, zookeeper: { ...config.zookeeper, ...tls.zookeeper } };
 }
 
@@ -84,7 +84,7 @@ async function killWithoutFailover(cluster: Cluster, [primary, standby]: [Member
 }
 
 /** Kills the primary, and then the active controller, whose successor must expire the session that holds the lock. */
-async function failOver(cluster: Cluster, [primary, standby]: [Member, Member], writer: Writer) {
+async function killPrimaryAndController(cluster: Cluster, [primary, standby]: [Member, Member], writer: Writer) {
   await standby.until('a synchronous standby', WITHIN_MS, async () => (await standby.status()).sync_standby);
   expect((await writer.write([primary, standby])) === primary, 'the primary changed');
   await primary.kill();
@@ -116,7 +116,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
 
     const writer = createWriter();
     await killWithoutFailover(cluster, [primary, standby], writer);
-    const failoverMs = await failOver(cluster, [primary, standby], writer);
+    const failoverMs = await killPrimaryAndController(cluster, [primary, standby], writer);
     const rows = await psql(standby.port, 'select id from orders order by id');
     expect(`${rows}` === `${writer.committed}`, `committed ${writer.committed}, but the new primary has ${rows}`);
     note(`the failover took ${Math.round(failoverMs)} ms, and the new primary has all ${rows.length} committed rows`);

@@ -1,5 +1,5 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
 import { watchCommitted } from '../harness/clients/committed-offsets.ts';
 import {
@@ -33,8 +33,7 @@ async function startGroup(cluster: Cluster, client: MemberClient) {
   const { bootstrap, data } = cluster;
   const topic = `topic-${client}`;
   const group = `group-${client}`;
-  const counts = ['--partitions', `${partitions}`, '--replication-factor', '3'];
-  await milenaJson('topic', 'create', topic, ...counts, '--bootstrap-server', bootstrap);
+  await createTopic(bootstrap, topic, { partitions, replicas: 3 });
   const load = await startLoad({ bootstrap, topic, partitions, producer: client, rate: 60, directory: data });
   const watched = watchCommitted({ bootstrap, topic, group });
   const allMembers: GroupMember[] = [];

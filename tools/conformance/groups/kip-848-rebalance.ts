@@ -1,5 +1,5 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { watchCommitted, type CommittedOffsets } from '../harness/clients/committed-offsets.ts';
 import { startMember, type MemberClient, type GroupMember } from '../harness/clients/group-member.ts';
 import { kafkaTool, table } from '../harness/clients/kafka-tools.ts';
@@ -145,8 +145,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   let load;
   let watched;
   try {
-    const counts = ['--partitions', `${partitions}`, '--replication-factor', '3'];
-    await milenaJson('topic', 'create', topic, ...counts, '--bootstrap-server', bootstrap);
+    await createTopic(bootstrap, topic, { partitions, replicas: 3 });
     load = await startLoad({ bootstrap, topic, partitions, rate: 60, directory: data });
     watched = watchCommitted({ bootstrap, topic, group });
     await comeAndGo(cluster, join, watched);

@@ -1,5 +1,5 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { kafkaTool, table } from '../harness/clients/kafka-tools.ts';
 import { startLoad, type LoadRow } from '../harness/clients/load.ts';
 import { startShareMember, type ShareMember } from '../harness/clients/share-member.ts';
@@ -81,8 +81,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const members: ShareMember[] = [];
   let load;
   try {
-    const counts = ['--partitions', `${partitions}`, '--replication-factor', '3'];
-    await milenaJson('topic', 'create', topic, ...counts, '--bootstrap-server', bootstrap);
+    await createTopic(bootstrap, topic, { partitions, replicas: 3 });
     const earliest = ['--alter', '--entity-type', 'groups', '--entity-name', group];
     await kafkaTool('kafka-configs', bootstrap, ...earliest, '--add-config', 'share.auto.offset.reset=earliest');
     load = await startLoad({ bootstrap, topic, partitions, rate: 60, directory: data });

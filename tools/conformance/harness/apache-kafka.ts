@@ -1,12 +1,12 @@
-// Starts Apache Kafka from its published jars, as combined nodes with fresh data. It is the reference for responses.
-import { spawn, type ChildProcessByStdio } from 'node:child_process';
+// Configures, formats and starts Apache Kafka from its published jars. It is the reference for responses.
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:net';
-import type { Readable } from 'node:stream';
+import { startProgram, type Program } from './background-program.ts';
+import { listenersText, nodeProperties, staticQuorum, type Listeners } from './node-properties.ts';
 import { kafkaClassPath } from './prerequisites.ts';
-import { run, until } from './process.ts';
-import { amended, reservePort, writeProperties, type AnyProperties, type Overrides } from './properties.ts';
+import { run, withDetails } from './process.ts';
+import { amended, freeAddress, writeProperties, type AnyProperties, type Overrides } from './properties.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
 
 export interface ApacheKafkaOptions {
@@ -18,128 +18,142 @@ export interface ApacheKafkaOptions {
   classPath?: string | undefined;
 }
 
-interface NodeOptions extends ApacheKafkaOptions {
+export interface KafkaNodePlan {
+  id: number;
+  /** PLAINTEXT and any other listeners for clients, and CONTROLLER, which only KRaft mode uses. */
+  listeners: Listeners;
+}
+
+interface NodeOptions {
+  /** Receives `server-ID.properties` and the log directory `data-ID`. */
   directory: string;
-  voters: string;
+  /** All nodes of the cluster. */
+  plans: readonly KafkaNodePlan[];
+  /** The address of ZooKeeper. Without it, the node is a combined node in KRaft mode. */
+  zookeeper: string | undefined;
+  /** The options of the JVM, with the class path. */
+  java: readonly string[];
   set: Overrides<AnyProperties>;
-  javaOptions: readonly string[];
 }
 
 export type ApacheKafka = Awaited<ReturnType<typeof startApacheKafka>>;
-export type ApacheKafkaNode = ReturnType<typeof configureNode>;
+export type ApacheKafkaNode = ReturnType<typeof configureKafkaNode>;
 
 const host = '127.0.0.1';
 const readyWithinMs = 180_000;
-/** Characters of its log that are retained for a failure report. */
-const logChars = 4_000;
 /** Full JIT optimization costs a short-lived JVM more than it gains. */
 const briefly = ['-XX:TieredStopAtLevel=1'];
 
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg';
 
+const unreplicatedInternalTopics = {
+  'offsets.topic.replication.factor': '1',
+  'transaction.state.log.replication.factor': '1',
+  'transaction.state.log.min.isr': '1',
+  'share.coordinator.state.topic.replication.factor': '1',
+  'share.coordinator.state.topic.min.isr': '1',
+};
+
+/** The command that runs a node. `java` has the options of the JVM, with the class path. */
+export const kafkaCommand = (config: string, java: readonly string[]) => ['java', ...java, 'kafka.Kafka', config];
+
+/** Formats a node's log directories. `flags` are further arguments of `kafka-storage format`. */
+export function formatKafkaNode(
+  config: string,
+  { java, clusterId, flags = [] }: { java: readonly string[]; clusterId: string; flags?: readonly string[] },
+) {
+  const args = ['kafka.tools.StorageTool', 'format', '--config', config, `--cluster-id=${clusterId}`, ...flags];
+  return run('java', [...java, ...args], { timeoutMs: readyWithinMs });
+}
+
 /**
- * Starts the nodes and resolves when they accept connections. `set` adds to their configuration, `javaOptions` are for
- * benchmarks. `saslPort` adds a SASL_PLAINTEXT listener to a single node. With the address `zookeeper`, the nodes are
- * brokers in ZooKeeper mode, which needs the `classPath` of an older version. `stop` also deletes their data.
+ * Starts combined nodes with fresh data, and resolves when they accept connections. `set` adds to their configuration,
+ * `javaOptions` are for benchmarks. `saslPort` adds a SASL_PLAINTEXT listener to a single node. With the address
+ * `zookeeper`, the nodes are brokers in ZooKeeper mode, which needs the `classPath` of an older version. `stop` also
+ * deletes their data.
  */
 export async function startApacheKafka({
   set = {},
   nodes: count = 1,
   javaOptions = briefly,
-  ...more
+  saslPort,
+  zookeeper,
+  classPath = kafkaClassPath(),
 }: ApacheKafkaOptions = {}) {
   const directory = temporaryDirectory('apache-kafka');
-  const nodes = [];
+  const sasl = saslPort ? { SASL_PLAINTEXT: `${host}:${saslPort}` } : {};
+  const plans: KafkaNodePlan[] = [];
   for (let id = 1; id <= count; id += 1)
-    nodes.push({ id, port: await reservePort(), controllerPort: await reservePort() });
-  const voters = nodes.map(({ id, controllerPort }) => `${id}@${host}:${controllerPort}`).join(',');
-  const started: ApacheKafkaNode[] = [];
+    plans.push({ id, listeners: { PLAINTEXT: await freeAddress(), ...sasl, CONTROLLER: await freeAddress() } });
+  const nodes = plans.map((plan) =>
+    configureKafkaNode(plan, {
+      directory,
+      plans,
+      zookeeper,
+      java: ['-Xmx512m', ...javaOptions, '-cp', classPath],
+      set: (properties) => amended({ ...properties, ...unreplicatedInternalTopics }, set),
+    }),
+  );
   const stop = async () => {
-    await Promise.all(started.map((node) => node.kill()));
+    await Promise.all(nodes.map((node) => node.kill()));
     rmSync(directory, { recursive: true, force: true });
   };
   try {
-    for (const node of nodes) {
-      const configured = configureNode(node, { directory, voters, set, javaOptions, ...more });
-      started.push(configured);
-      await configured.start();
-    }
-    await Promise.all(started.map((node) => node.isReady()));
+    for (const node of nodes) await node.start();
+    await Promise.all(nodes.map((node) => node.isReady()));
   } catch (error) {
     await stop();
     throw error;
   }
-  return {
-    address: nodes.map(({ port }) => `${host}:${port}`).join(','),
-    nodes: started,
-    stop,
-  };
+  return { address: nodes.map(({ address }) => address).join(), nodes, stop };
 }
 
-function configureNode(
-  { id, port, controllerPort }: { id: number; port: number; controllerPort: number },
-  options: NodeOptions,
+/** Writes the configuration of a node, and returns a handle that starts and kills it. */
+export function configureKafkaNode(
+  { id, listeners }: KafkaNodePlan,
+  { directory, plans, zookeeper, java, set }: NodeOptions,
 ) {
-  const { directory, voters, set, javaOptions, saslPort, zookeeper, classPath = kafkaClassPath() } = options;
   const config = join(directory, `server-${id}.properties`);
   const data = join(directory, `data-${id}`);
-  const listeners = `PLAINTEXT://${host}:${port}${saslPort ? `,SASL_PLAINTEXT://${host}:${saslPort}` : ''}`;
-  const inKraft = {
-    'process.roles': 'broker,controller',
-    'node.id': `${id}`,
-    'controller.quorum.voters': voters,
-    listeners: `${listeners},CONTROLLER://${host}:${controllerPort}`,
-    'controller.listener.names': 'CONTROLLER',
-  };
-  const properties: Record<string, string> = {
-    ...(zookeeper === undefined ? inKraft : { 'broker.id': `${id}`, listeners, 'zookeeper.connect': zookeeper }),
-    'advertised.listeners': listeners,
-    'log.dirs': data,
-    'offsets.topic.replication.factor': '1',
-    'transaction.state.log.replication.factor': '1',
-    'transaction.state.log.min.isr': '1',
-    'share.coordinator.state.topic.replication.factor': '1',
-    'share.coordinator.state.topic.min.isr': '1',
-  };
+  const address = listeners.PLAINTEXT!;
+  const { CONTROLLER: _controller, ...forClients } = listeners;
+  const advertised = listenersText(forClients);
+  const ofMode =
+    zookeeper === undefined
+      ? { ...nodeProperties({ roles: ['broker', 'controller'], id, listeners }), ...staticQuorum(plans) }
+      : { 'broker.id': `${id}`, listeners: advertised, 'zookeeper.connect': zookeeper };
+  const properties: Record<string, string> = { ...ofMode, 'advertised.listeners': advertised, 'log.dirs': data };
   writeProperties(config, amended(properties, set));
-  const command = ['-Xmx512m', ...javaOptions, '-cp', classPath];
-  let server: ChildProcessByStdio<null, Readable, Readable> | undefined;
-  let log = '';
-  const hasEnded = () => server === undefined || server.exitCode !== null || server.signalCode !== null;
+  let server: Program | undefined;
   return {
     id,
-    address: `${host}:${port}`,
+    address,
+    listeners,
     /** The node's log directory. */
     data,
     get pid() {
-      return server!.pid!;
+      return server!.pid;
     },
     /** Starts or restarts the node. In KRaft mode, a missing log directory is formatted with `clusterId`. */
     async start(clusterId = CLUSTER_ID) {
-      const format = ['kafka.tools.StorageTool', 'format', '-t', clusterId, '-c', config];
-      if (zookeeper === undefined && !existsSync(data))
-        await run('java', [...command, ...format], { timeoutMs: readyWithinMs });
-      server = spawn('java', [...command, 'kafka.Kafka', config], { stdio: ['ignore', 'pipe', 'pipe'] });
-      for (const output of [server.stdout, server.stderr])
-        output.on('data', (chunk) => (log = `${log}${chunk}`.slice(-logChars)));
+      if (zookeeper === undefined && !existsSync(data)) await formatKafkaNode(config, { java, clusterId });
+      server = startProgram(`Apache Kafka node ${id}`, kafkaCommand(config, java));
     },
-    kill(signal: NodeJS.Signals = 'SIGKILL') {
-      server?.kill(signal);
-      return until('Apache Kafka to end', readyWithinMs, hasEnded);
+    async kill(signal: NodeJS.Signals = 'SIGKILL') {
+      await server?.kill(signal, readyWithinMs);
     },
-    isReady: () =>
-      until('Apache Kafka to start', readyWithinMs, () => {
-        if (hasEnded()) throw new Error('it has ended');
-        return isOpen(port);
-      }).catch((error) => {
-        throw new Error(`${error.message}\n${log}`);
-      }),
+    isReady: () => untilListening(server!, address),
   };
 }
 
-export function isOpen(port: number) {
-  return new Promise<boolean>((resolve) => {
-    const socket = connect(port, host, () => (socket.destroy(), resolve(true)));
-    socket.on('error', () => resolve(false));
+/** Waits until `program` accepts connections at `address`. The error has the end of the program's output. */
+export function untilListening(program: Program, address: string) {
+  const isOpen = () =>
+    new Promise<boolean>((resolve) => {
+      const socket = connect(Number(address.split(':')[1]), host, () => (socket.destroy(), resolve(true)));
+      socket.on('error', () => resolve(false));
+    });
+  return program.until(`a listener at ${address}`, readyWithinMs, isOpen).catch((error) => {
+    throw withDetails(error, program.output());
   });
 }

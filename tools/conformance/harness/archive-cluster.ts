@@ -7,7 +7,7 @@ import { SERVICE_OF } from '../../build/services.ts';
 import type { Release } from './archives.ts';
 import { Cluster } from './cluster.ts';
 import { expect, run } from './process.ts';
-import { reservePort } from './properties.ts';
+import { freeAddress } from './properties.ts';
 
 type Counts = Partial<Record<ProcessRole, number>>;
 
@@ -39,7 +39,7 @@ async function planNodes(counts: Counts, directory: string) {
   for (const role of Object.keys(counts).filter(isRole)) {
     for (let id = FIRST_ID[role]; id < FIRST_ID[role] + counts[role]!; id += 1) {
       const listeners: Record<string, string> = {};
-      for (const name of Object.keys(SAMPLE_PORTS[role])) listeners[name] = `127.0.0.1:${await reservePort()}`;
+      for (const name of Object.keys(SAMPLE_PORTS[role])) listeners[name] = await freeAddress();
       nodes.push({ role, id, listeners, config: join(directory, `${id}.properties`) });
     }
   }
@@ -108,8 +108,7 @@ export async function startArchiveCluster({
     environment: { ...WITHOUT_NODE, ...env },
   });
   const switchTo = async (next: Release, role: ProcessRole, id: number) => {
-    cluster.signal(role, id, 'SIGTERM');
-    const code = await cluster.exited(role, id, 30_000);
+    const code = await cluster.terminate(role, id, 30_000);
     expect(code === 0, `${role} ${id} exited with code ${code}`);
     cluster.process(role, id).argv = argvOf(
       next,

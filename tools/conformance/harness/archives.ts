@@ -30,7 +30,7 @@ export async function buildArchivesOf(revision: string, out: string) {
   const commit = await resolveRevision(revision);
   await withExportOf(commit, async (tree) => {
     const args = ['tools/runtime/exec.mjs', scriptIn(tree, RELEASE), '--out', out, '--level', '0'];
-    await run(process.execPath, args, { cwd: tree, timeoutMs: BUILD_WITHIN_MS }).catch((error) => {
+    await run(process.execPath, args, { cwd: tree, timeoutMs: BUILD_WITHIN_MS }).catch((error: Error) => {
       throw new Error(`${revision} (${commit}) failed to build its release archives: ${error.message}`);
     });
   });

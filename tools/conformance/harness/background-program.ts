@@ -28,9 +28,9 @@ export function startProgram(name: string, [command, ...args]: readonly string[]
         expect(!hasEnded(), `${name} has ended with ${child.exitCode ?? child.signalCode}`);
         return condition();
       }),
-    async kill(signal: NodeJS.Signals = 'SIGKILL') {
+    async kill(signal: NodeJS.Signals = 'SIGKILL', timeoutMs = 60_000) {
       child.kill(signal);
-      await until(`${name} to end`, 60_000, hasEnded);
+      await until(`${name} to end`, timeoutMs, hasEnded);
     },
   };
 }

@@ -10,7 +10,7 @@ import type { ProcessRole } from '@milena/model';
 import type { ReadyProcess, ReadyLine } from '../../../apps/milena/src/dev/ready-line.ts';
 import type { CliOutput } from './clients/cli-outputs.ts';
 import { metadataOf } from './clients/kcat.ts';
-import { expect, run, until } from './process.ts';
+import { expect, run, until, type RunOptions } from './process.ts';
 import { fetchFrom } from './secured/client-security.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
 
@@ -43,13 +43,29 @@ export const milena = process.env.CLUSTER_BUNDLE ?? join(root, 'dist', 'apps', '
 /** Overrides the development defaults of `milena dev` with the production defaults. */
 const asServices = ['group.initial.rebalance.delay.ms=3000', 'group.disconnected.member.timeout.ms=-1'];
 
+/** Runs the `milena` command line to its end. */
+export const runMilena = (args: readonly string[], options?: RunOptions) =>
+  run(process.execPath, [milena, ...args], options);
+
 /** Runs the `milena` command line and gives its standard output parsed as JSON. */
 export async function milenaJson<const Args extends readonly string[]>(...args: Args): Promise<CliOutput<Args>> {
   // The controllers of a secured cluster accept only certificates with a role, not the clients' password.
   const operatorConfig = args.includes('--bootstrap-controller') && process.env.CONFORMANCE_OPERATOR_CONFIG;
   const env = operatorConfig ? { MILENA_COMMAND_CONFIG: operatorConfig } : {};
-  const { stdout } = await run(process.execPath, [milena, ...args, '-o', 'json'], { timeoutMs: 30_000, env });
+  const { stdout } = await runMilena([...args, '-o', 'json'], { timeoutMs: 30_000, env });
   return JSON.parse(stdout);
+}
+
+/** Creates a topic with `milena topic create`. The broker's defaults apply to what is left out. */
+export function createTopic(
+  bootstrap: string,
+  topic: string,
+  { partitions, replicas, configs = [] }: { partitions?: number; replicas?: number; configs?: readonly string[] } = {},
+) {
+  const options = configs.flatMap((config) => ['--config', config]);
+  if (partitions !== undefined) options.push('--partitions', `${partitions}`);
+  if (replicas !== undefined) options.push('--replication-factor', `${replicas}`);
+  return milenaJson('topic', 'create', topic, ...options, '--bootstrap-server', bootstrap);
 }
 
 export interface ClusterOptions {
@@ -199,6 +215,13 @@ export class Cluster {
     return address;
   }
 
+  /** Path of a process's properties file, as its argv names it. */
+  configFile(role: ProcessRole, id: number) {
+    const { argv } = this.process(role, id);
+    expect(argv.includes('--config'), `${role} ${id} has no process of its own`);
+    return argv[argv.indexOf('--config') + 1]!;
+  }
+
   pid(role: ProcessRole, id: number) {
     return this.#restarted.get(id)?.pid ?? this.process(role, id).pid!;
   }
@@ -228,6 +251,18 @@ export class Cluster {
   async kill9(role: ProcessRole, id: number) {
     this.signal(role, id, 'SIGKILL');
     await this.exited(role, id, 5_000);
+  }
+
+  /** Sends SIGTERM and waits for the process to end, as `exited` does. */
+  terminate(role: ProcessRole, id: number, timeoutMs: number) {
+    this.signal(role, id, 'SIGTERM');
+    return this.exited(role, id, timeoutMs);
+  }
+
+  /** Kills the process and starts it again at once, without waiting until it is ready. */
+  async killAndRestart(role: ProcessRole, id: number, extra: readonly string[] = []) {
+    await this.kill9(role, id);
+    this.restart(role, id, extra);
   }
 
   /** Starts the process again with the argv the ready line gave. */
@@ -273,11 +308,15 @@ export class Cluster {
     return this.listener(role, id, 'monitor');
   }
 
+  /** Whether a process's /readyz succeeds now, within two seconds. */
+  async reportsReady(role: ProcessRole, id: number) {
+    const signal = AbortSignal.timeout(2_000);
+    return (await fetchFrom(this.monitor(role, id), '/readyz', { signal }).catch(() => undefined))?.status === 200;
+  }
+
   /** Waits until a process's /readyz succeeds. */
   isReady(role: ProcessRole, id: number, timeoutMs: number) {
-    return until(`${role} ${id} to be ready`, timeoutMs, async () => {
-      return (await fetchFrom(this.monitor(role, id), '/readyz').catch(() => undefined))?.ok === true;
-    });
+    return until(`${role} ${id} to be ready`, timeoutMs, () => this.reportsReady(role, id));
   }
 
   /** ID of the active controller. Polls the live controllers until there is one. */
@@ -318,8 +357,7 @@ export class Cluster {
   /** Kills and restarts the active controller, and returns its ID. */
   async killController() {
     const id = await this.activeController();
-    await this.kill9('controller', id);
-    this.restart('controller', id);
+    await this.killAndRestart('controller', id);
     return id;
   }
 

@@ -1,20 +1,14 @@
 // Nodes with several roles, each one `milena server` process, started from files as an operator writes them.
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProcessRole } from '@milena/model';
-import { Cluster, milena, root } from './cluster.ts';
-import { run, withDetails } from './process.ts';
-import { amended, reservePort, writeProperties, type Overrides, type Properties } from './properties.ts';
+import { Cluster, type ClusterProcess } from './cluster.ts';
+import { configureNode, formatNode, MILENA, randomClusterId, serverCommand } from './milena-node.ts';
+import { nodeProperties, plaintextBroker, staticQuorum, type Listeners } from './node-properties.ts';
+import { withDetails } from './process.ts';
+import { amended, freeListeners, type Overrides, type Properties } from './properties.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
 
 type CombinedRole = keyof typeof listenersOf;
-
-interface CombinedNode {
-  id: number;
-  roles: readonly CombinedRole[];
-  listeners: Record<string, string>;
-  config: string;
-}
 
 export interface CombinedNodesOptions {
   count?: number;
@@ -24,36 +18,11 @@ export interface CombinedNodesOptions {
   command?: readonly string[];
 }
 
-const host = '127.0.0.1';
 const listenersOf = {
   broker: ['PLAINTEXT', 'INTERNAL'],
   controller: ['CONTROLLER'],
   zookeeper: ['ZOOKEEPER', 'GRPC'],
 };
-
-/** A broker's listener settings other than `listeners`. */
-const brokerKeys = (advertised: string) =>
-  ({
-    'advertised.listeners': advertised,
-    'inter.broker.listener.name': 'INTERNAL',
-    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT',
-  }) satisfies Properties;
-
-/** The configuration of a node, without overrides. */
-function propertiesOf({ id, roles, listeners, config }: CombinedNode, voters: string): Record<string, string> {
-  const text = (names: string[]) => names.map((name) => `${name}://${listeners[name]}`).join(',');
-  return {
-    'process.roles': roles.join(','),
-    'node.id': `${id}`,
-    listeners: text(roles.filter((role) => role !== 'zookeeper').flatMap((role) => listenersOf[role])),
-    'controller.listener.names': 'CONTROLLER',
-    'controller.quorum.voters': voters,
-    'monitor.listeners': `HTTP://${listeners.monitor}`,
-    ...(roles.includes('broker') ? brokerKeys(text(listenersOf.broker)) : {}),
-    ...(roles.includes('zookeeper') ? { 'zookeeper.listeners': text(listenersOf.zookeeper) } : {}),
-    'log.dirs': join(config, '..', 'data'),
-  } satisfies Properties;
-}
 
 /**
  * Formats and starts `count` nodes with IDs from 1 and the same roles. If these do not include controller, one more node
@@ -65,33 +34,34 @@ export async function startCombinedNodes({
   roles = ['broker', 'controller'],
   set = {},
   startedBy = [],
-  command = [process.execPath, milena],
+  command: cli = MILENA,
 }: CombinedNodesOptions = {}) {
   const isBroker = roles.includes('broker');
   const data = temporaryDirectory('milena-combined');
   const rolesOfNodes = Array<readonly CombinedRole[]>(count).fill(roles);
   if (!roles.includes('controller')) rolesOfNodes.push(['controller']);
-  const nodes: CombinedNode[] = [];
+  const nodes: { id: number; roles: readonly CombinedRole[]; listeners: Listeners }[] = [];
   for (const [index, itsRoles] of rolesOfNodes.entries()) {
-    const id = index + 1;
-    const listeners: Record<string, string> = {};
-    for (const name of [...itsRoles.flatMap((role) => listenersOf[role]), 'monitor'])
-      listeners[name] = `${host}:${await reservePort()}`;
-    nodes.push({ id, roles: itsRoles, listeners, config: join(data, `node-${id}`, 'server.properties') });
+    const listeners = await freeListeners([...itsRoles.flatMap((role) => listenersOf[role]), 'monitor']);
+    nodes.push({ id: index + 1, roles: itsRoles, listeners });
   }
   const withRole = (role: CombinedRole) => nodes.filter((node) => node.roles.includes(role));
-  const voters = withRole('controller').map(({ id, listeners }) => `${id}@${listeners.CONTROLLER}`);
-  const storage = (...args: string[]) => run(command[0]!, [...command.slice(1), 'storage', ...args]);
-  const { stdout: clusterId } = await storage('random-uuid');
+  const clusterId = await randomClusterId(cli);
+  const processes: ClusterProcess[] = [];
   for (const node of nodes) {
-    mkdirSync(join(node.config, '..'));
-    writeProperties(node.config, amended(propertiesOf(node, voters.join(',')), set));
-    await storage('format', '--cluster-id', clusterId.trim(), '--config', node.config);
+    const directory = join(data, `node-${node.id}`);
+    const config = join(directory, 'server.properties');
+    const properties: Record<string, string> = {
+      ...nodeProperties(node),
+      ...staticQuorum(withRole('controller')),
+      ...(node.roles.includes('broker') && plaintextBroker(node.listeners)),
+      'log.dirs': join(directory, 'data'),
+    } satisfies Properties;
+    const argv = [...startedBy, ...serverCommand(config, cli)];
+    const configured = configureNode({ ...node, role: node.roles[0]!, config, argv }, amended(properties, set));
+    await formatNode(config, { clusterId, cli });
+    processes.push(...node.roles.map((role) => ({ ...configured, role })));
   }
-  const processes = nodes.flatMap(({ id, listeners, config, ...node }) => {
-    const argv = [...startedBy, ...command, 'server', '--config', config];
-    return node.roles.map((role) => ({ role, id, listeners, argv, cwd: root }));
-  });
   const bootstrap = withRole('broker').map(({ listeners }) => listeners.PLAINTEXT);
   const cluster = new Cluster({ ready: { bootstrap: bootstrap.join(','), processes }, data, errors: [] });
   for (const node of nodes) cluster.restart(node.roles[0]!, node.id);

@@ -1,5 +1,5 @@
 // Kills or pauses a partition leader under load, and measures the failover.
-import { metadataOf } from './clients/kcat.ts';
+import { partitionsOf } from './clients/kcat.ts';
 import type { Load } from './clients/load.ts';
 import { milenaJson, type Cluster } from './cluster.ts';
 import { untilFullIsr } from './hung-brokers.ts';
@@ -27,7 +27,7 @@ export async function failLeader(
 ) {
   const other = cluster.ids('broker').find((each) => each !== id)!;
   const address = cluster.listener('broker', other, 'PLAINTEXT');
-  const partitions = async () => (await metadataOf(address, topic)).topics[0]!.partitions;
+  const partitions = () => partitionsOf(address, topic);
   const { partition } = (await partitions()).find(({ leader }) => leader === id)!;
   cluster.signal('broker', id, signal);
   const failedMs = monotonicMs();

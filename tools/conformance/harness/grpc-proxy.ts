@@ -31,7 +31,7 @@ function forward(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, upstre
   const request = upstream.request(headers);
   let trailers: IncomingHttpHeaders | undefined;
   let cause = 'the upstream stream was reset';
-  request.on('error', (error) => (cause = error.message));
+  request.on('error', (error: Error) => (cause = error.message));
   request.on('trailers', (received) => (trailers = received));
   request.on('response', (response, flags) => {
     if (stream.destroyed || stream.closed) return;

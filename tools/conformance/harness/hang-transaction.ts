@@ -2,14 +2,12 @@
 import { readdirSync, readFileSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AdminCall } from './clients/admin-messages.ts';
+import { produce } from './clients/kcat.ts';
 import type { Cluster } from './cluster.ts';
-import { run, until } from './process.ts';
+import { until } from './process.ts';
 
 /** The bytes of a record batch up to the end of its length field. */
 const lengthEnd = 12;
-
-const produce = (cluster: Cluster, value: string, ...settings: string[]) =>
-  run('kcat', ['-b', cluster.bootstrap, '-P', '-t', 'ledger', ...settings], { input: `${value}\n` });
 
 /** Leaves a transaction of `checkout-1` hanging at offset 0, and the record `blocked` behind it. Restarts the last broker. */
 export async function hangTransaction({ cluster, call }: { cluster: Cluster; call: AdminCall }) {
@@ -18,7 +16,7 @@ export async function hangTransaction({ cluster, call }: { cluster: Cluster; cal
     topic: { name: 'topics/ledger' },
     assignments: [{ replicaIds: [brokerId] }],
   });
-  await produce(cluster, 'hanging', '-X', 'transactional.id=checkout-1');
+  await produce(cluster.bootstrap, 'ledger', 'hanging\n', { settings: ['transactional.id=checkout-1'] });
   await until('the commit to be complete', 30_000, async () => {
     const { transaction } = await call('TransactionService/GetTransaction', { name: 'transactions/checkout-1' });
     return transaction!.state === 'TRANSACTION_STATE_COMPLETE_COMMIT';
@@ -29,7 +27,7 @@ export async function hangTransaction({ cluster, call }: { cluster: Cluster; cal
   truncateSync(segment, lengthEnd + readFileSync(segment).readInt32BE(lengthEnd - 4));
   cluster.restart('broker', brokerId);
   await cluster.isReady('broker', brokerId, 90_000);
-  await produce(cluster, 'blocked');
+  await produce(cluster.bootstrap, 'ledger', 'blocked\n');
   await until('the transaction to be found hanging', 60_000, async () => {
     const found = await call('TransactionService/FindHangingTransactions', { minIdleDuration: '0s' }).catch(
       () => undefined,

@@ -1,15 +1,13 @@
 // Pauses a broker with SIGSTOP and measures how long the cluster takes to continue without it.
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
-import { metadataOf } from './clients/kcat.ts';
+import { metadataOf, partitionsOf, produce } from './clients/kcat.ts';
 import { monitorPage, valueOf } from './clients/metrics-page.ts';
 import type { Cluster } from './cluster.ts';
-import { expect, run, until } from './process.ts';
+import { expect, until } from './process.ts';
 
 const withinMs = 60_000;
 const HEARTBEAT_INTERVAL_MS = 500;
-
-const partitionsOf = async (address: string, topic: string) => (await metadataOf(address, topic)).topics[0]!.partitions;
 
 /** Waits until every partition of `topic` has all its replicas in the ISR. */
 export const untilFullIsr = (address: string, topic: string) =>
@@ -43,13 +41,13 @@ export async function hangBroker({
   const { name: address } = brokers.find((broker) => broker.id === followed.leader)!;
   const hasNewLeaders = async () =>
     (await partitionsOf(address, topic)).every(({ leader }) => ![id, -1].includes(leader));
-  const write = ['-b', address, '-P', '-t', topic, '-p', `${followed.partition}`, '-X', 'acks=all'];
+  const write = { partition: followed.partition, settings: ['acks=all'], timeoutMs: withinMs };
   const pausedAt = performance.now();
   const elapsed = () => performance.now() - pausedAt;
   process.kill(pid, 'SIGSTOP');
   const [newLeadersMs, acksAllMs] = await Promise.all([
     until(`new leaders in place of broker ${id}`, withinMs, hasNewLeaders).then(elapsed),
-    run('kcat', write, { input: 'record\n', timeoutMs: withinMs }).then(elapsed),
+    produce(address, topic, 'record\n', write).then(elapsed),
   ]).finally(() => process.kill(pid, 'SIGCONT'));
   await untilFullIsr(address, topic);
   return { newLeadersMs, acksAllMs };

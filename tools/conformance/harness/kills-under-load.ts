@@ -1,7 +1,7 @@
 // Rounds of kill -9 under continuous idempotent load, followed by a check of the log. Used for separate services and
 // for combined nodes.
 import type { Note } from './case-context.ts';
-import { milenaJson, type Cluster } from './cluster.ts';
+import { createTopic, type Cluster } from './cluster.ts';
 import { metadataOf, readAll } from './clients/kcat.ts';
 import { verifyLoad, startLoad } from './clients/load.ts';
 import { spread } from './process.ts';
@@ -20,15 +20,13 @@ async function busiestBroker(cluster: Cluster) {
 
 /** Kills the busiest broker and then the active controller, `rounds` times; nothing may be lost, repeated or reordered. */
 export async function killsUnderLoad(cluster: Cluster, rounds: number, note: Note) {
-  const address = ['--bootstrap-server', cluster.bootstrap];
-  await milenaJson('topic', 'create', topic, '--partitions', `${partitions}`, '--replication-factor', '3', ...address);
+  await createTopic(cluster.bootstrap, topic, { partitions, replicas: 3 });
   const load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, directory: cluster.data });
   try {
     const rejoined = [];
     for (let round = 0; round < rounds; round += 1) {
       const broker = await busiestBroker(cluster);
-      await cluster.kill9('broker', broker);
-      cluster.restart('broker', broker);
+      await cluster.killAndRestart('broker', broker);
       rejoined.push(await cluster.inEveryIsr(topic, broker, rejoinWithinMs));
       const controller = await cluster.killController();
       // a combined node is also a broker, and must rejoin the ISR before the next kill

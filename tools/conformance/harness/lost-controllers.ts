@@ -1,17 +1,16 @@
 // Helpers for cases in which all controllers lose their disks while the brokers keep running.
 import { renameSync, rmSync } from 'node:fs';
 import type { ProcessRole } from '@milena/model';
-import { configOf } from './clients/controllers.ts';
-import { readAll } from './clients/kcat.ts';
-import { milenaJson, type Cluster } from './cluster.ts';
-import { expect, run, until } from './process.ts';
+import { produce, readAll } from './clients/kcat.ts';
+import { createTopic, type Cluster } from './cluster.ts';
+import { expect, until } from './process.ts';
 import { readProperties } from './properties.ts';
 import { fetchFrom } from './secured/client-security.ts';
 
 /** Generous, because several processes start at once. */
 export const WAIT_MS = 60_000;
 
-const directoryOf = (cluster: Cluster, id: number) => readProperties(configOf(cluster, id))['log.dirs']!;
+const directoryOf = (cluster: Cluster, id: number) => readProperties(cluster.configFile('controller', id))['log.dirs']!;
 
 /** Kills the controllers, and deletes their log directories. */
 export async function eraseControllers(cluster: Cluster) {
@@ -41,19 +40,18 @@ export async function untilNotReady(cluster: Cluster, role: ProcessRole, id: num
     const response = await fetchFrom(cluster.monitor(role, id), '/readyz').catch(() => undefined);
     page = (await response?.text()) ?? '';
     return pattern.test(page);
-  }).catch((error) => {
+  }).catch((error: Error) => {
     throw new Error(`${error.message}; the page says: ${page}`);
   });
 }
 
 /** Creates a topic on all brokers. Returns a check that writes one more record, and reads all records back. */
 export async function startServingCheck(cluster: Cluster) {
-  const replicas = `${cluster.ids('broker').length}`;
-  await milenaJson('topic', 'create', 'orders', '--replication-factor', replicas, '-b', cluster.bootstrap);
+  await createTopic(cluster.bootstrap, 'orders', { replicas: cluster.ids('broker').length });
   let written = 0;
   const check = async (when: string) => {
     // Without idempotence, because a broker needs a controller for its first block of producer ids.
-    await run('kcat', ['-b', cluster.bootstrap, '-P', '-t', 'orders', '-X', 'acks=all'], { input: `${written++}\n` });
+    await produce(cluster.bootstrap, 'orders', `${written++}\n`, { settings: ['acks=all'] });
     const { length } = await readAll(cluster.bootstrap, 'orders', { timeoutMs: WAIT_MS });
     expect(length === written, `${when}: read ${length} of ${written} records`);
   };

@@ -1,14 +1,14 @@
 // A cluster whose only surviving controller has missed metadata changes, and the steps of the manual's quorum recovery.
-import { mkdirSync, mkdtempSync, readFileSync, renameSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProcessRole } from '@milena/model';
 import type { StartCluster } from './case-context.ts';
-import { configOf } from './clients/controllers.ts';
 import { produceLines, readAll } from './clients/kcat.ts';
-import { milena, milenaJson, type Cluster, type ClusterOptions } from './cluster.ts';
+import { milenaJson, runMilena, type Cluster, type ClusterOptions } from './cluster.ts';
 import { expect, run, until } from './process.ts';
 import { readProperties } from './properties.ts';
 import { fetchFrom } from './secured/client-security.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
 
 const RECORDS = 100;
 /** More than the restarts of the brokers cause, so that only a recovery can raise the leader epoch above it. */
@@ -17,8 +17,7 @@ const BOUND_MS = 90_000;
 
 /** The log directory of a node that holds its metadata log. */
 export function logDirOf(cluster: Cluster, role: ProcessRole, id: number) {
-  const { argv } = cluster.process(role, id);
-  const properties = readProperties(argv[argv.indexOf('--config') + 1]!);
+  const properties = readProperties(cluster.configFile(role, id));
   return properties['metadata.log.dir'] ?? properties['log.dirs']!;
 }
 
@@ -90,7 +89,7 @@ export type LostQuorum = Awaited<ReturnType<typeof loseQuorum>>;
 
 /** Copies the metadata logs of the nodes with these roles as the manual does, and returns the directories. */
 export async function collectLogs(cluster: Cluster, roles: readonly ProcessRole[]) {
-  const logs = mkdtempSync(join(cluster.data, 'logs-'));
+  const logs = temporaryDirectory('logs', cluster.data);
   const copies = [];
   for (const { role, id } of cluster.ready.processes.filter((each) => roles.includes(each.role))) {
     const copy = join(logs, `node-${id}`);
@@ -113,8 +112,8 @@ export interface RecoveryPlan {
 
 /** Runs `milena quorum recover` on a controller, and resolves whatever its exit code. */
 export function recover(cluster: Cluster, id: number, ...args: string[]) {
-  const command = ['quorum', 'recover', '--config', configOf(cluster, id), '-o', 'json', ...args];
-  return run(process.execPath, [milena, ...command], { anyExit: true });
+  const command = ['quorum', 'recover', '--config', cluster.configFile('controller', id), '-o', 'json', ...args];
+  return runMilena(command, { anyExit: true });
 }
 
 /** Recovers the quorum on a stopped controller, starts it, and returns what the command printed. */

@@ -1,7 +1,7 @@
 // Reads the commands and files of a manual page, so that a case runs what the page shows.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { milena, root } from './cluster.ts';
+import { milena, root, runMilena } from './cluster.ts';
 import { expect, run, type RunOptions } from './process.ts';
 
 /** Returns the text of a page of `docs`. */
@@ -74,7 +74,7 @@ export async function milenaExits<Output = unknown>(
   args: readonly string[],
   options: RunOptions = {},
 ): Promise<{ json: Output; stderr: string }> {
-  const result = await run(process.execPath, [milena, ...args, '-o', 'json'], { ...options, anyExit: true });
+  const result = await runMilena([...args, '-o', 'json'], { ...options, anyExit: true });
   const printed = `${result.stdout.slice(0, 3_000)}\n${result.stderr}`;
   expect(result.code === code, `milena ${args.join(' ')} exited with ${result.code}, not ${code}\n${printed}`);
   return { json: result.stdout === '' ? undefined : JSON.parse(result.stdout), stderr: result.stderr };

@@ -7,7 +7,7 @@ import { parse, stringify } from 'yaml';
 import { root } from './cluster.ts';
 import { prometheusProgram } from './prerequisites.ts';
 import { expect, until } from './process.ts';
-import { reservePort } from './properties.ts';
+import { freeAddress } from './properties.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
 
 /** The `data` of a response of Prometheus' HTTP API, by path. */
@@ -45,7 +45,7 @@ export async function startPrometheus(jobs: readonly object[]) {
     scrape_configs: jobs,
   };
   const configFile = join(directory, 'prometheus.yaml');
-  const address = `127.0.0.1:${await reservePort()}`;
+  const address = await freeAddress();
   writeFileSync(configFile, stringify(config));
   const flags = [
     `--config.file=${configFile}`,

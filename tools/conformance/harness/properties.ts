@@ -39,6 +39,16 @@ export function writeProperties(path: string, properties: AnyProperties) {
 /** Reserves a port as `milena dev --any-port` does, so that concurrent clusters never get the same one. */
 export const { reservePort }: typeof ReservePort = await loadSource('libs/adapter/platform-node/src/reserve-port.ts');
 
+/** Reserves a port, and returns its loopback address. */
+export const freeAddress = async () => `127.0.0.1:${await reservePort()}`;
+
+/** Reserves an address for each listener in `names`. */
+export async function freeListeners(names: readonly string[]) {
+  const listeners: Record<string, string> = {};
+  for (const name of names) listeners[name] = await freeAddress();
+  return listeners;
+}
+
 /** Returns `properties` with the overrides in `set`, which is an object or a function of `properties`. */
 export const amended = <Base extends AnyProperties, Added extends AnyProperties>(
   properties: Base,

@@ -1,6 +1,6 @@
 // Writes records directly to `_schemas`, as another registry would. That is much faster than registering them.
+import { produce } from './clients/kcat.ts';
 import type { Cluster } from './cluster.ts';
-import { run } from './process.ts';
 
 /** The text of an Avro record `Order` with these fields. */
 export const orderSchema = (...fields: object[]) => JSON.stringify({ type: 'record', name: 'Order', fields });
@@ -8,7 +8,7 @@ export const orderSchema = (...fields: object[]) => JSON.stringify({ type: 'reco
 /** Appends records, each a pair of key and value as text. An empty value becomes a tombstone. */
 export function appendToSchemasTopic(cluster: Cluster, records: readonly (readonly string[])[]) {
   const input = records.map((record) => `${record.join('\t')}\n`).join('');
-  return run('kcat', ['-b', cluster.bootstrap, '-P', '-t', '_schemas', '-K', '\t', '-Z'], { input });
+  return produce(cluster.bootstrap, '_schemas', input, { flags: ['-K', '\t', '-Z'] });
 }
 
 /** Adds Avro schemas with the ids from `firstId`. */

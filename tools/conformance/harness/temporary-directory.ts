@@ -5,12 +5,12 @@ import { join } from 'node:path';
 const created: string[] = [];
 
 /**
- * Creates an empty directory whose name starts with `name`, and removes it when this process exits. The caller needs no
- * `finally`; it removes the directory itself only to free the space sooner.
+ * Creates an empty directory in `parent` whose name starts with `name`, and removes it when this process exits. The
+ * caller needs no `finally`; it removes the directory itself only to free the space sooner.
  */
-export function temporaryDirectory(name: string): string {
+export function temporaryDirectory(name: string, parent = tmpdir()): string {
   if (created.length === 0) process.once('exit', removeAll);
-  const directory = mkdtempSync(join(tmpdir(), `${name}-`));
+  const directory = mkdtempSync(join(parent, `${name}-`));
   created.push(directory);
   return directory;
 }

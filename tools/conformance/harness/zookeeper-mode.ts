@@ -3,17 +3,11 @@ import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { startApacheZookeeper } from './apache-zookeeper.ts';
 import { loadMilenaClient } from './clients/milena-zookeeper.ts';
-import {
-  Cluster,
-  milena,
-  root,
-  startCluster,
-  type ClusterOptions,
-  type ClusterParts,
-  type ClusterProcess,
-} from './cluster.ts';
+import { Cluster, startCluster, type ClusterOptions, type ClusterParts, type ClusterProcess } from './cluster.ts';
+import { configureNode } from './milena-node.ts';
+import { nodeProperties } from './node-properties.ts';
 import { expect, until } from './process.ts';
-import { reservePort, writeProperties, type Properties } from './properties.ts';
+import { freeListeners } from './properties.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
 
 /** A running ZooKeeper, Apache's or Milena's shims. */
@@ -28,8 +22,6 @@ interface Znodes {
   '/controller_epoch': number;
   [path: string]: unknown;
 }
-
-const host = '127.0.0.1';
 
 /**
  * Starts a Milena cluster with two shims to serve as a ZooKeeper ensemble. Returns `address` and `stop`, like Apache's.
@@ -150,21 +142,20 @@ export async function startZookeeperMode({
   const data = temporaryDirectory('milena-zookeeper-mode');
   const processes: ClusterProcess[] = [];
   for (let id = 1; id <= brokers; id += 1) {
-    const listeners: Record<string, string> = {};
-    const names = ['PLAINTEXT', 'INTERNAL', ...extraListeners];
-    for (const name of [...names, 'monitor']) listeners[name] = `${host}:${await reservePort()}`;
+    const listeners = await freeListeners(['PLAINTEXT', 'INTERNAL', ...extraListeners, 'monitor']);
     const config = join(data, `broker-${id}.properties`);
-    writeProperties(config, {
-      'broker.id': `${id}`,
-      'zookeeper.connect': address,
-      'zookeeper.session.timeout.ms': '6000',
-      listeners: names.map((name) => `${name}://${listeners[name]}`).join(),
-      'monitor.listeners': `HTTP://${listeners.monitor}`,
-      'log.dirs': join(data, `broker-${id}`),
-      ...Object.fromEntries(set.map((setting) => setting.split(/=(.*)/s, 2))),
-    } satisfies Properties);
-    const argv = [process.execPath, milena, 'server', '--config', config];
-    for (const role of ['broker', 'controller'] as const) processes.push({ role, id, listeners, argv, cwd: root });
+    const broker = configureNode(
+      { role: 'broker', id, listeners, config },
+      {
+        'broker.id': `${id}`,
+        'zookeeper.connect': address,
+        'zookeeper.session.timeout.ms': '6000',
+        ...nodeProperties({ listeners }),
+        'log.dirs': join(data, `broker-${id}`),
+        ...Object.fromEntries(set.map((setting) => setting.split(/=(.*)/s, 2))),
+      },
+    );
+    processes.push(broker, { ...broker, role: 'controller' });
   }
   const bootstrap = [...new Set(processes.map(({ listeners }) => listeners.PLAINTEXT))].join(',');
   const environment = { ...process.env, ...env };

@@ -12,7 +12,7 @@ export const tier = 'full';
 export const timeoutMs = 800_000;
 
 /** Kills the active controller, and restarts it when another one serves in the phase `next`. */
-async function failOver(
+async function killControllerInPhase(
   { operator, expectService }: MigrationFixture,
   phase: string,
   { next = phase, afterKill = () => {} } = {},
@@ -49,19 +49,19 @@ async function beforeCopy(fixture: MigrationFixture) {
   await operator.expectPhase('WAITING_FOR_CONTROLLERS');
   operator.quorum.restart('controller', last!);
   await operator.rollBrokers('migrating', [1, 2]);
-  await failOver(fixture, 'WAITING_FOR_BROKERS');
+  await killControllerInPhase(fixture, 'WAITING_FOR_BROKERS');
   // This broker may be unable to rejoin the ISR before the copy ends, because no controller is active.
   await operator.stopBroker(3);
   operator.startBroker(3, 'migrating');
   await gate.claimed();
-  await failOver(fixture, 'LOADING', { next: 'HYBRID', afterKill: gate.open });
+  await killControllerInPhase(fixture, 'LOADING', { next: 'HYBRID', afterKill: gate.open });
   await operator.expectInSync(3);
 }
 
 async function inHybrid(fixture: MigrationFixture) {
   const { operator, expectService } = fixture;
   await operator.rollBrokers('kraft', [1]);
-  await failOver(fixture, 'HYBRID');
+  await killControllerInPhase(fixture, 'HYBRID');
   await operator.brokers.deleteZnode('/controller');
   const claim = await until('a new controller', 60_000, () => operator.brokers.znode('/controller'));
   equal(claim.brokerid, await operator.quorum.activeController());
@@ -76,8 +76,8 @@ export const run = (note: Note) =>
     await beforeCopy(fixture);
     await inHybrid(fixture);
     await operator.rollBrokers('kraft', [2, 3]);
-    await failOver(fixture, 'DUAL_WRITE');
+    await killControllerInPhase(fixture, 'DUAL_WRITE');
     // As in Kafka, this finalizes the migration without `milena migrate finalize`.
     await operator.rollControllersWithoutZookeeper();
-    await failOver(fixture, 'FINALIZED');
+    await killControllerInPhase(fixture, 'FINALIZED');
   });

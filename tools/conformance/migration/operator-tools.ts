@@ -3,13 +3,14 @@ import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
 import { startApacheZookeeper } from '../harness/apache-zookeeper.ts';
 import { withBrowser } from '../harness/browser.ts';
 import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
-import { milena, type Cluster } from '../harness/cluster.ts';
+import { runMilena, type Cluster } from '../harness/cluster.ts';
 import { consoleUrl } from '../harness/console/admin-calls.ts';
 import { openConsole } from '../harness/console/console-tab.ts';
-import { freeAddress, GATEWAY_ID, startGateway } from '../harness/live-migration/gateway.ts';
+import { GATEWAY_ID, startGateway } from '../harness/live-migration/gateway.ts';
 import { CONTROLLER_IDS, Operator } from '../harness/live-migration/operator.ts';
 import { milenaExits } from '../harness/page-commands.ts';
-import { run as runProcess, until } from '../harness/process.ts';
+import { until } from '../harness/process.ts';
+import { freeAddress } from '../harness/properties.ts';
 import { startZookeeperMode } from '../harness/zookeeper-mode.ts';
 
 export const title =
@@ -20,7 +21,7 @@ export const timeoutMs = 420_000;
 
 const WITHIN_MS = 90_000;
 
-const text = async (...args: string[]) => (await runProcess(process.execPath, [milena, ...args])).stdout;
+const text = async (...args: string[]) => (await runMilena(args)).stdout;
 
 async function checkBeforeCopy(operator: Operator, call: ReturnType<typeof gatewayCaller>, controllers: string[]) {
   await until('the status to name the broker', WITHIN_MS, async () => {

@@ -12,7 +12,7 @@ import { milena, root, startCluster, type Cluster } from '../harness/cluster.ts'
 import { codeBlocks, milenaExits, pageCommands } from '../harness/page-commands.ts';
 import { python, zookeeperClassPath } from '../harness/prerequisites.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
-import { reservePort } from '../harness/properties.ts';
+import { freeAddress } from '../harness/properties.ts';
 import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 /** The working directory, the address of the source, and the shim's addresses without and with TLS. */
@@ -58,7 +58,7 @@ async function secureShim(cluster: Cluster) {
   const id = cluster.ids('zookeeper')[0]!;
   const plain = cluster.listener('zookeeper', id, 'ZOOKEEPER');
   const grpc = cluster.listener('zookeeper', id, 'GRPC');
-  const secure = `127.0.0.1:${await reservePort()}`;
+  const secure = await freeAddress();
   const tls = 'listener.name.zookeeper_secure.ssl';
   const settings = [
     `zookeeper.listeners=ZOOKEEPER://${plain},ZOOKEEPER_SECURE://${secure},GRPC://${grpc}`,
@@ -67,8 +67,7 @@ async function secureShim(cluster: Cluster) {
     `${tls}.client.auth=required`,
     'super.users=User:CN=zookeeper spec',
   ];
-  await cluster.kill9('zookeeper', id);
-  cluster.restart('zookeeper', id, settings.map((setting) => ['--set', setting]).flat());
+  await cluster.killAndRestart('zookeeper', id, settings.map((setting) => ['--set', setting]).flat());
   await until('the shim to serve', 30_000, async () => (await fourLetters(plain, 'isro').catch(() => '')) === 'rw');
   return { plain, secure };
 }

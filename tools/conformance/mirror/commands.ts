@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
-import { milena, startCluster, type Cluster } from '../harness/cluster.ts';
-import { expect, run as runCommand, until } from '../harness/process.ts';
+import { milena, runMilena, startCluster, type Cluster } from '../harness/cluster.ts';
+import { expect, until } from '../harness/process.ts';
 
 export const title =
   'the commands of `milena mirror` print what they did or wait for, and exit with the documented codes';
@@ -33,7 +33,7 @@ function createCommands(source: Cluster, cluster: Cluster) {
   const command =
     (address: string[]) =>
     async (words: string, { code = 0, prints = /^/, input = '' } = {}) => {
-      const result = await runCommand(process.execPath, [milena, ...words.split(' '), ...address], {
+      const result = await runMilena([...words.split(' '), ...address], {
         anyExit: true,
         input,
       });

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { milena, root, startCluster } from '../harness/cluster.ts';
+import { root, runMilena, startCluster } from '../harness/cluster.ts';
 import { withDevBanner } from '../harness/dev-banner.ts';
-import { capture, expect, run as runCommand, until, type RunOptions } from '../harness/process.ts';
+import { capture, expect, run as runCommand, until } from '../harness/process.ts';
 import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title =
@@ -12,7 +12,6 @@ export const isQuiet = true;
 export const timeoutMs = 240_000;
 
 const heading = 'Watch the mirror, or make it writable';
-const cli = (args: string[], options?: RunOptions) => runCommand(process.execPath, [milena, ...args], options);
 const shell = async (command: string) => (await runCommand('sh', ['-c', command], { cwd: root })).stdout;
 
 export async function run() {
@@ -21,10 +20,10 @@ export async function run() {
   try {
     const config = join(source.data, 'security', 'admin.properties');
     const atSource = ['-b', source.bootstrap, '--command-config', config];
-    for (const topic of ['orders', 'other']) await cli(['topic', 'create', topic, ...atSource]);
-    await cli(['produce', 'orders', ...atSource], { input: 'old\n' });
+    for (const topic of ['orders', 'other']) await runMilena(['topic', 'create', topic, ...atSource]);
+    await runMilena(['produce', 'orders', ...atSource], { input: 'old\n' });
     const since = new Date().toISOString();
-    await cli(['produce', 'orders', ...atSource], { input: 'recent\n' });
+    await runMilena(['produce', 'orders', ...atSource], { input: 'recent\n' });
     const mirror = ['--mirror', source.bootstrap, '--source-config', config, '--topics', 'ord.*', '--since', since];
     const options = ['--data', data, '--shims', '0', '--registries', '0', ...mirror];
 
@@ -37,7 +36,7 @@ export async function run() {
     await withDevBanner(heading, options, async ([, failover], banner) => {
       const text = await shell(failover!);
       expect(/^orders +failed-over +unknown$/m.test(text), `${failover} printed:\n${text}`);
-      await cli(['produce', 'orders', '-b', brokerIn(banner)], { input: 'local\n' });
+      await runMilena(['produce', 'orders', '-b', brokerIn(banner)], { input: 'local\n' });
       const found = await records(banner);
       expect(found === '1 recent\n2 local\n', `the topic has:\n${found}`);
     });
@@ -50,5 +49,5 @@ const brokerIn = (banner: string) => capture(/Kafka +(\S+)/, banner);
 
 async function records(banner: string) {
   const args = ['consume', 'orders', '-o', 'start', '-e', '--format', '%o %s\\n', '-b', brokerIn(banner)];
-  return (await cli(args, { anyExit: true })).stdout;
+  return (await runMilena(args, { anyExit: true })).stdout;
 }

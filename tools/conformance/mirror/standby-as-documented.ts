@@ -51,7 +51,7 @@ async function setUp({ primary, standby, step }: Setup) {
   await step(/mirror verify/);
 }
 
-async function failOver({ primary, standby, step, directory }: Setup) {
+async function switchToStandby({ primary, standby, step, directory }: Setup) {
   // The pause stands for the lag that a standby has when its primary is lost.
   await standby.json('mirror', 'pause', 'from-primary');
   await primary.asApplication(['produce', 'orders'], 'lost-1\nlost-2\n');
@@ -95,7 +95,7 @@ export function run() {
       writeLinkProperties(PAGE, join(directory, `${name}.properties`), { PASSWORD, primary: name });
     const values = { 'primary-1:9092': primary.cluster.bootstrap, 'standby-1:9092': standby.cluster.bootstrap };
     const { step, expectAllRun } = pageRunner(PAGE, { values, cwd: directory, env: standby.env });
-    for (const stage of [setUp, failOver, failBack]) await stage({ primary, standby, step, directory });
+    for (const stage of [setUp, switchToStandby, failBack]) await stage({ primary, standby, step, directory });
     expectAllRun();
   });
 }

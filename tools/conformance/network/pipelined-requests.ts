@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
 import { responseIds, fetchRequest, metadataRequest } from '../harness/clients/raw-requests.ts';
 import { expect, until, withDetails } from '../harness/process.ts';
@@ -21,7 +21,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1 });
   let socket;
   try {
-    await milenaJson('topic', 'create', topic, '--partitions', '1', '--bootstrap-server', cluster.bootstrap);
+    await createTopic(cluster.bootstrap, topic, { partitions: 1 });
     socket = await connectToBroker(cluster.bootstrap);
     const received: Buffer[] = [];
     socket.on('data', (chunk: Buffer) => received.push(chunk));

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import type { Producer } from 'kafkajs';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { openConnections, stopReading, stopWriting } from '../harness/clients/stalled-clients.ts';
@@ -67,7 +67,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const stalled: Socket[] = [];
   const tlsMib = clientCredentials() === undefined ? 0 : 2 * clients * tlsMibPerConnection;
   try {
-    await milenaJson('topic', 'create', topic, '--partitions', `${partitions}`, '--bootstrap-server', bootstrap);
+    await createTopic(bootstrap, topic, { partitions });
     await produceLines(bootstrap, topic, fill, { batchRecords: 10 });
     await producer.connect();
     const idleTook = await produceFor(producer, 3_000);

@@ -5,9 +5,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parse } from 'yaml';
 import { brokenLinks } from '../../tidy/links.ts';
 import type { Note } from '../harness/case-context.ts';
-import { milenaJson, root, startCluster, type Cluster } from '../harness/cluster.ts';
+import { createTopic, milenaJson, root, startCluster, type Cluster } from '../harness/cluster.ts';
 import { startMember } from '../harness/clients/group-member.ts';
-import { metadataOf, produceLines, readSome } from '../harness/clients/kcat.ts';
+import { metadataOf, produce, produceLines, readSome } from '../harness/clients/kcat.ts';
 import { OperatedCluster } from '../harness/health-findings/operated-cluster.ts';
 import { startMilenaSource } from '../harness/mirror/milena-source.ts';
 import { prometheusProgram } from '../harness/prerequisites.ts';
@@ -108,14 +108,14 @@ const alertMetrics = () =>
 /** Queries that return data only if the metrics have the values that `traffic` must cause. */
 function expectedValues() {
   const total = (name: string) => `sum(kafka_server_brokertopicmetrics_${name}_total{job="milena",topic=""})`;
-  const produce = (phase: string) => `sum(kafka_network_requestmetrics_${phase}timems_sum{request="Produce"})`;
+  const produceMs = (phase: string) => `sum(kafka_network_requestmetrics_${phase}timems_sum{request="Produce"})`;
   return [
     `${total('replicationbytesin')} >= 2 * ${total('bytesin')} > 0`,
     `${total('replicationbytesout')} == ${total('replicationbytesin')}`,
     `${total('remotecopybytes')} > 0 and ${total('remotefetchbytes')} > 0`,
     `count(kafka_server_fetcherlagmetrics_consumerlag{topic="${topic}"} == 0) == 6`,
     'kafka_network_requestmetrics_errors_total{request="Metadata",error="INVALID_TOPIC_EXCEPTION"} > 0',
-    `${produce('local')} > 0 and ${produce('remote')} > 0 and ${produce('local')} + ${produce('remote')} <= ${produce('total')}`,
+    `${produceMs('local')} > 0 and ${produceMs('remote')} > 0 and ${produceMs('local')} + ${produceMs('remote')} <= ${produceMs('total')}`,
     'sum(milena_mirror_fetched_bytes_total) > 0 and sum(milena_mirror_lag_records) == 0',
     'sum(milena_transactions_completed_total{outcome="commit"}) == 1',
     'sum(milena_transactions_completed_total{outcome="abort"}) == 0',
@@ -141,14 +141,14 @@ async function tieredTraffic(cluster: Cluster) {
 
 /** Produces and consumes, commits one transaction, leaves one open, and causes a request error. */
 async function traffic({ bootstrap }: Cluster, cleanups: (() => unknown)[]) {
-  await milenaJson('topic', 'create', topic, '--partitions', '3', '--replication-factor', '3', '-b', bootstrap);
+  await createTopic(bootstrap, topic, { partitions: 3, replicas: 3 });
   await produceLines(bootstrap, topic, (stdin) => stdin.end('record\n'.repeat(records)));
   const member = startMember('kcat', { bootstrap, topic, group });
   cleanups.push(() => member.kill());
   await until('the group to read everything', 60_000, () => member.records.length >= records);
   const transaction = (id: string, input: RunOptions['input']) => {
-    const properties = ['-X', `transactional.id=${id}`, '-X', 'transaction.timeout.ms=300000'];
-    return runProgram('kcat', ['-b', bootstrap, '-P', '-t', topic, '-m', '60', ...properties], { input, timeoutMs });
+    const settings = [`transactional.id=${id}`, 'transaction.timeout.ms=300000'];
+    return produce(bootstrap, topic, input, { settings, flags: ['-m', '60'], timeoutMs });
   };
   await transaction('committed', 'record\n');
   let input: Writable;

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { caseSeed } from '../harness/case-random.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { produceMutated } from '../harness/clients/mutated-batches.ts';
@@ -38,8 +38,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 1, brokers: 1 });
   try {
     const { bootstrap } = cluster;
-    const counts = ['--partitions', '1', '--replication-factor', '1'];
-    await milenaJson('topic', 'create', topic, ...counts, '--bootstrap-server', bootstrap);
+    await createTopic(bootstrap, topic, { partitions: 1, replicas: 1 });
     const seed = caseSeed;
     const accepted = await produceMutated({ bootstrap, topic, batches, seed });
     note(`seed ${seed}: ${accepted.batches} of ${batches} batches accepted, with ${accepted.records} records`);

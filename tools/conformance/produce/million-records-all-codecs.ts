@@ -1,6 +1,6 @@
 import type { Writable } from 'node:stream';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic, milenaJson } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
 import { produceLines, readAll, type LogRow } from '../harness/clients/kcat.ts';
 import { expect } from '../harness/process.ts';
@@ -53,7 +53,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     for (const codec of ['none', 'gzip', 'snappy', 'lz4', 'zstd']) {
       const topic = `million-${codec}`;
       const address = ['--bootstrap-server', cluster.bootstrap];
-      await milenaJson('topic', 'create', topic, '--partitions', '6', '--replication-factor', '3', ...address);
+      await createTopic(cluster.bootstrap, topic, { partitions: 6, replicas: 3 });
       const started = Date.now();
       await Promise.all(
         Array.from({ length: producers }, (_, index) =>

@@ -1,9 +1,9 @@
 import type { Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { readAll } from '../harness/clients/kcat.ts';
-import { milenaJson } from '../harness/cluster.ts';
-import { expect, run as runCommand } from '../harness/process.ts';
+import { produce, readAll } from '../harness/clients/kcat.ts';
+import { createTopic, milenaJson } from '../harness/cluster.ts';
+import { expect } from '../harness/process.ts';
 
 export const title =
   'librdkafka keeps its producer epoch if the broker returns NOT_ENOUGH_REPLICAS for one batch and could accept the next';
@@ -27,14 +27,12 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const gateway = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
     const setMinIsr = (value: number) =>
       milenaJson('config', 'set', 'topic', topic, `min.insync.replicas=${value}`, '-b', bootstrap);
-    await milenaJson('topic', 'create', topic, '--partitions=1', '--replication-factor=2', '-b', bootstrap);
+    await createTopic(bootstrap, topic, { partitions: 1, replicas: 2 });
     await milenaJson('quota', 'set', '--client-id', 'rdkafka', quota, '--admin-server', gateway);
     const stopped = cluster.ids('broker').at(-1)!;
-    cluster.signal('broker', stopped, 'SIGTERM');
-    await cluster.exited('broker', stopped, 30_000);
+    await cluster.terminate('broker', stopped, 30_000);
     let stdin: Writable;
-    const args = ['-b', bootstrap, '-P', '-t', topic, ...settings.flatMap((setting) => ['-X', setting])];
-    const produced = runCommand('kcat', args, { input: (stream) => (stdin = stream), timeoutMs: 90_000 });
+    const produced = produce(bootstrap, topic, (stream) => (stdin = stream), { settings, timeoutMs: 90_000 });
     const write = async () => {
       for (let round = 0; round < rounds; round += 1) {
         await setMinIsr(2);

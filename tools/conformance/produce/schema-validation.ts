@@ -4,7 +4,7 @@ import { adminCallers } from '../harness/clients/admin-callers.ts';
 import type { AdminCall, AdminRequest } from '../harness/clients/admin-messages.ts';
 import { startLineProducer, type LineProducer } from '../harness/clients/line-producer.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { kafkaClassPath, python } from '../harness/prerequisites.ts';
 import { expect, until } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
@@ -53,11 +53,12 @@ async function checkRejections({ producers, register, call }: Context) {
     expect(isExpected, `${producer.name} with the id of another subject: ${results.join('\n')}`);
     await expectAppended(producer, 'after a rejection', id);
   }
-  const produce = async (record: NonNullable<AdminRequest<'RecordService/ProduceRecords'>['records']>[number]) =>
-    (await call('RecordService/ProduceRecords', { parent: `topics/${TOPIC}`, records: [record] })).results![0]!;
-  const text = await produce({ value: 'plain text' }).then(JSON.stringify, String);
+  const produceAtGateway = async (
+    record: NonNullable<AdminRequest<'RecordService/ProduceRecords'>['records']>[number],
+  ) => (await call('RecordService/ProduceRecords', { parent: `topics/${TOPIC}`, records: [record] })).results![0]!;
+  const text = await produceAtGateway({ value: 'plain text' }).then(JSON.stringify, String);
   expect(text.includes('does not begin with a schema id'), `text through the gateway: ${text}`);
-  const tombstone = await produce({ key: 'deleted' });
+  const tombstone = await produceAtGateway({ key: 'deleted' });
   expect(tombstone!.offset !== undefined, `a tombstone through the gateway: ${JSON.stringify(tombstone)}`);
 }
 
@@ -93,8 +94,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     startLineProducer('librdkafka', python(), [client('schema_id_producer.py'), bootstrap]),
     startLineProducer('Java', 'java', [...java, bootstrap]),
   ];
-  const create = (config: string) =>
-    milenaJson('topic', 'create', TOPIC, '--partitions', '1', '--config', config, '--bootstrap-server', bootstrap);
+  const create = (config: string) => createTopic(bootstrap, TOPIC, { partitions: 1, configs: [config] });
   let count = 0;
   async function register(subject: string) {
     const schema = JSON.stringify({ type: 'record', name: 'Order', doc: `${(count += 1)}`, fields: [] });

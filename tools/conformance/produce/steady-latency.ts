@@ -1,5 +1,5 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
 import { measureLatency } from '../harness/clients/latency.ts';
 import { expect } from '../harness/process.ts';
@@ -18,8 +18,7 @@ const oldestMs = 2_000;
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster();
   try {
-    const at = ['--bootstrap-server', cluster.bootstrap];
-    await milenaJson('topic', 'create', topic, '--partitions', '3', '--replication-factor', '3', ...at);
+    await createTopic(cluster.bootstrap, topic, { partitions: 3, replicas: 3 });
     const measured = await measureLatency({ bootstrap: cluster.bootstrap, topic, rate: 1_000, seconds: 30 });
     note(JSON.stringify(measured));
     expect(measured.failed === 0, `${measured.failed} records were not acknowledged: ${measured.errors}`);

@@ -1,7 +1,6 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startAdminLoad } from '../harness/clients/admin-load.ts';
 import {
-  configOf,
   describeQuorum,
   directoryOf,
   kafkaMetadataQuorum,
@@ -25,8 +24,7 @@ const level = (ids: number[]) => (quorum: QuorumDescription) =>
 async function restartOneByOne(cluster: Cluster, ids: number[]) {
   for (const id of ids) {
     await untilQuorum('all voters to be level', cluster, ids, level(ids));
-    cluster.signal('controller', id, 'SIGTERM');
-    await cluster.exited('controller', id, 20_000);
+    await cluster.terminate('controller', id, 20_000);
     cluster.restart('controller', id);
     // The leader still reports the lag of the stopped process, which would pass for a voter that has caught up.
     await cluster.isReady('controller', id, 60_000);
@@ -59,8 +57,7 @@ async function replace(
   await kafkaMetadataQuorum(cluster.bootstrap, { args });
   const left = [...voters.filter((each) => each !== old), id];
   await untilQuorum(`${old} to be out`, cluster, left, level(left));
-  cluster.signal('controller', old, 'SIGTERM');
-  await cluster.exited('controller', old, 20_000);
+  await cluster.terminate('controller', old, 20_000);
   return left;
 }
 
@@ -86,7 +83,10 @@ export async function run(note: Note, { startCluster }: CaseContext) {
       now.every((id) => !first.includes(id)),
       `old voters are left: ${now}`,
     );
-    expect(configOf(cluster, now[0]!) !== configOf(cluster, first[0]!), 'the new controllers have files of their own');
+    expect(
+      cluster.configFile('controller', now[0]!) !== cluster.configFile('controller', first[0]!),
+      'the new controllers have files of their own',
+    );
     note(`voters are ${now.join(', ')}, formerly ${first.join(', ')}`);
   } finally {
     const { created, failures, retries } = await load.stop();

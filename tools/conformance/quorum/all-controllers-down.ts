@@ -1,7 +1,7 @@
 import { fail } from 'node:assert';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { readAll, readSome } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad, type Load } from '../harness/clients/load.ts';
 import { expect, until } from '../harness/process.ts';
@@ -21,15 +21,7 @@ const stopWithinMs = 10_000;
 async function duringOutage(cluster: Cluster, load: Load, note: Note) {
   const before = load.rows().length;
   const started = Date.now();
-  const rejection = await milenaJson(
-    'topic',
-    'create',
-    'impossible',
-    '--partitions',
-    '1',
-    '--bootstrap-server',
-    cluster.bootstrap,
-  ).then(
+  const rejection = await createTopic(cluster.bootstrap, 'impossible', { partitions: 1 }).then(
     () => fail('a topic was created without a controller'),
     (error: Error) => error.message,
   );
@@ -45,8 +37,7 @@ async function duringOutage(cluster: Cluster, load: Load, note: Note) {
   await delay(outageMs - (Date.now() - started));
   const leaving = cluster.ids('broker').at(-1)!;
   const stopping = Date.now();
-  cluster.signal('broker', leaving, 'SIGTERM');
-  await cluster.exited('broker', leaving, stopWithinMs);
+  await cluster.terminate('broker', leaving, stopWithinMs);
   note(`broker ${leaving} stopped in ${Date.now() - stopping} ms`);
   const during = load.rows().length - before;
   expect(during > (outageMs / 1000) * 50, `only ${during} records were acknowledged in the outage`);
@@ -57,8 +48,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster();
   let load: Load | undefined;
   try {
-    const address = ['--bootstrap-server', cluster.bootstrap];
-    await milenaJson('topic', 'create', topic, '--partitions', '6', '--replication-factor', '3', ...address);
+    await createTopic(cluster.bootstrap, topic, { partitions: 6, replicas: 3 });
     load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions: 6, rate: 200, directory: cluster.data });
     await until('the first acknowledgements', 10_000, () => load!.rows().length > 100);
     for (const id of cluster.ids('controller')) await cluster.kill9('controller', id);
@@ -67,7 +57,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     cluster.restart('broker', left);
     await cluster.activeController();
     await until('a topic to be created', 30_000, () =>
-      milenaJson('topic', 'create', 'resumed', '--partitions', '3', '--replication-factor', '3', ...address).then(
+      createTopic(cluster.bootstrap, 'resumed', { partitions: 3, replicas: 3 }).then(
         () => true,
         () => undefined,
       ),

@@ -4,9 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import type { MetadataRecordLine } from '../harness/clients/cli-outputs.ts';
 import { untilQuorum } from '../harness/clients/controllers.ts';
-import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, milena, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
-import { fetchFrom } from '../harness/secured/client-security.ts';
 
 export const title =
   'a controller with a corrupt file repairs it from its peers or exits naming the file, and the quorum stays available';
@@ -98,21 +97,11 @@ const cells = [
   },
 ];
 
-async function isReady(cluster: Cluster, id: number) {
-  const monitor = cluster.monitor('controller', id);
-  return (
-    (await fetchFrom(monitor, '/readyz', { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200
-  );
-}
-
-const untilReady = (cluster: Cluster, id: number) =>
-  until(`controller ${id} to be ready`, 30_000, () => isReady(cluster, id));
+const untilReady = (cluster: Cluster, id: number) => cluster.isReady('controller', id, 30_000);
 
 let serial = 0;
-const createTopic = ({ bootstrap }: Cluster) => {
-  const counts = ['--partitions', '1', '--replication-factor', '1'];
-  return milenaJson('topic', 'create', `topic-${serial++}`, ...counts, '--bootstrap-server', bootstrap);
-};
+const createNextTopic = ({ bootstrap }: Cluster) =>
+  createTopic(bootstrap, `topic-${serial++}`, { partitions: 1, replicas: 1 });
 
 /** Starts a controller and collects its stderr. */
 function start(cluster: Cluster, id: number) {
@@ -133,8 +122,9 @@ async function refuses(
   expect(child.exitCode === 1, `${what}: ended with code ${child.exitCode}\n${output()}`);
   const last = output().trim().split('\n').at(-1) ?? '';
   expect(last.includes(path), `${what}: the last line does not name ${path}: ${last}`);
-  await createTopic(cluster);
-  for (const other of others) expect(await isReady(cluster, other), `${what}: controller ${other} is not ready`);
+  await createNextTopic(cluster);
+  for (const other of others)
+    expect(await cluster.reportsReady('controller', other), `${what}: controller ${other} is not ready`);
   writeFileSync(path, original);
   start(cluster, id);
   await untilReady(cluster, id);
@@ -143,8 +133,8 @@ async function refuses(
 
 async function repairs(cluster: Cluster, id: number, { what }: { what: string }): Promise<string> {
   const { child, output } = start(cluster, id);
-  await createTopic(cluster);
-  await untilReady(cluster, id).catch((error) => {
+  await createNextTopic(cluster);
+  await untilReady(cluster, id).catch((error: Error) => {
     throw new Error(`${what}: ${error.message}, exit code ${child.exitCode}\n${output()}`);
   });
   const errorLine = output()
@@ -161,7 +151,7 @@ async function oneCell(cluster: Cluster, cell: (typeof cells)[number]) {
     voters.every(({ lag }) => lag >= 0 && lag < 50),
   );
   const id = ids.find((each) => each !== leaderId)!;
-  await createTopic(cluster);
+  await createNextTopic(cluster);
   await delay(settledMs);
   await cluster.kill9('controller', id);
   const path = cell.file(cluster, id);
@@ -184,7 +174,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ controllers: 3, brokers: 1, set });
   const ids = cluster.ids('controller');
   try {
-    for (let count = 0; count < 10; count += 1) await createTopic(cluster);
+    for (let count = 0; count < 10; count += 1) await createNextTopic(cluster);
     await until('snapshots', 30_000, () =>
       ids.every((id) => readdirSync(logOf(cluster, id)).filter((name) => name.endsWith('.checkpoint')).length > 1),
     );

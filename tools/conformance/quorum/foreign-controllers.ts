@@ -1,6 +1,6 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { configOf, describeQuorum, untilQuorum } from '../harness/clients/controllers.ts';
-import { milena, type Cluster } from '../harness/cluster.ts';
+import { describeQuorum, untilQuorum } from '../harness/clients/controllers.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import {
   eraseControllers,
   startServingCheck,
@@ -8,7 +8,8 @@ import {
   untilNotReady,
   WAIT_MS,
 } from '../harness/lost-controllers.ts';
-import { expect, run as runCommand } from '../harness/process.ts';
+import { formatNode } from '../harness/milena-node.ts';
+import { expect } from '../harness/process.ts';
 
 export const title =
   'brokers keep serving and keep their metadata beside controllers that were formatted again, with any cluster id';
@@ -23,8 +24,7 @@ const OTHER_CLUSTER_ID = 'b3RoZXItY2x1c3Rlci4uLg';
 async function foundAgain(cluster: Cluster, clusterId: string, epochMin: number) {
   const id = cluster.ids('controller')[0]!;
   await eraseControllers(cluster);
-  const format = ['storage', 'format', '--standalone', '--cluster-id', clusterId, '--config', configOf(cluster, id)];
-  await runCommand(process.execPath, [milena, ...format]);
+  await formatNode(cluster.configFile('controller', id), { clusterId, flags: ['--standalone'] });
   for (;;) {
     cluster.restart('controller', id);
     const { leaderEpoch } = await untilQuorum('a leader', cluster, [id], ({ leaderId }) => leaderId === id);
@@ -50,8 +50,7 @@ export async function run(_note: Note, { startCluster }: CaseContext) {
     for (const id of brokers) await untilNotReady(cluster, 'broker', id, /another metadata log/);
     await checkServing('beside an empty quorum with the same cluster id');
 
-    await cluster.kill9('broker', brokers[0]!);
-    cluster.restart('broker', brokers[0]!);
+    await cluster.killAndRestart('broker', brokers[0]!);
     const exitCode = await cluster.exited('broker', brokers[0]!, WAIT_MS);
     expect(exitCode === 1, `a broker that starts beside the empty quorum exits with ${exitCode}`);
 

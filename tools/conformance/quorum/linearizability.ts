@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { configKey, startRegisterClients, topicKey } from '../harness/clients/register-clients.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { loadChecker } from '../harness/linearizability.ts';
 import { expect, until } from '../harness/process.ts';
 
@@ -26,8 +26,7 @@ async function strike(cluster: Cluster, fault: string) {
   const active = await cluster.activeController();
   if (fault === 'gateway') {
     const gateway = cluster.ids('gateway')[1]!;
-    await cluster.kill9('gateway', gateway);
-    cluster.restart('gateway', gateway);
+    await cluster.killAndRestart('gateway', gateway);
   } else if (fault === 'kill') {
     await cluster.kill9('controller', active);
     await delay(1_000);
@@ -45,10 +44,8 @@ async function strike(cluster: Cluster, fault: string) {
 /** Runs the clients while faults are injected, and returns their histories by key. */
 export async function historiesUnderFaults(cluster: Cluster, { readConsistency }: { readConsistency: string }) {
   const gateways = cluster.ids('gateway').map((id) => cluster.listener('gateway', id, 'HTTP'));
-  const address = ['--bootstrap-server', cluster.bootstrap];
   for (const topic of ['by-topic', 'by-config']) {
-    const config = ['--config', `retention.ms=${initial}`];
-    await milenaJson('topic', 'create', topic, '--partitions', '1', '--replication-factor', '1', ...config, ...address);
+    await createTopic(cluster.bootstrap, topic, { partitions: 1, replicas: 1, configs: [`retention.ms=${initial}`] });
   }
   const keys = [
     topicKey('register-a', { readConsistency }),

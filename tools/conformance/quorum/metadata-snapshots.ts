@@ -4,8 +4,8 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import type { MetadataRecordLine } from '../harness/clients/cli-outputs.ts';
 import { untilQuorum } from '../harness/clients/controllers.ts';
 import { dumpLog } from '../harness/clients/kafka-tools.ts';
-import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
-import { expect, run as runCommand, until } from '../harness/process.ts';
+import { createTopic, milenaJson, runMilena, type Cluster } from '../harness/cluster.ts';
+import { expect, until } from '../harness/process.ts';
 
 export const title = 'controllers write metadata snapshots and restart from them, and kafka-dump-log reads them';
 export const needs = ['kafkaTools'];
@@ -32,22 +32,12 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const address = ['--bootstrap-server', cluster.bootstrap];
   try {
     for (let serial = 0; serial < topics; serial += 1)
-      await milenaJson(
-        'topic',
-        'create',
-        `topic-${serial}`,
-        '--partitions',
-        '2',
-        '--replication-factor',
-        '1',
-        ...address,
-      );
+      await createTopic(cluster.bootstrap, `topic-${serial}`, { partitions: 2, replicas: 1 });
     await until('a snapshot on every controller', 30_000, () => ids.every((id) => snapshots(cluster, id).length > 0));
     note(`snapshots: ${ids.map((id) => snapshots(cluster, id).length).join(', ')}`);
 
     for (const id of ids) {
-      cluster.signal('controller', id, 'SIGTERM');
-      await cluster.exited('controller', id, 20_000);
+      await cluster.terminate('controller', id, 20_000);
       cluster.restart('controller', id);
       // The leader still reports the lag of the stopped process, which would pass for a voter that has caught up.
       await cluster.isReady('controller', id, 60_000);
@@ -55,7 +45,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
         voters.every(({ lag }) => lag >= 0 && lag < 50),
       );
     }
-    await milenaJson('topic', 'create', 'after', '--partitions', '1', '--replication-factor', '1', ...address);
+    await createTopic(cluster.bootstrap, 'after', { partitions: 1, replicas: 1 });
     const names = (await milenaJson('topic', 'list', ...address)).map(({ name }) => name);
     expect(names.length === topics + 1, `${names.length} topics after the restarts: ${names}`);
 
@@ -67,7 +57,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
       `dump-log complains:\n${dumped.slice(0, 3000)}`,
     );
     expect(/isvalid: true/.test(dumped) && /Snapshot/i.test(dumped), `no snapshot in:\n${dumped.slice(0, 2000)}`);
-    const { stdout } = await runCommand(process.execPath, [milena, 'metadata', 'dump', snapshot, '-o', 'ndjson']);
+    const { stdout } = await runMilena(['metadata', 'dump', snapshot, '-o', 'ndjson']);
     const types = stdout
       .trim()
       .split('\n')

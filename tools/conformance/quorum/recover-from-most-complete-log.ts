@@ -1,8 +1,6 @@
 import { deepStrictEqual, match } from 'node:assert';
 import { rmSync } from 'node:fs';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { configOf } from '../harness/clients/controllers.ts';
-import { milena } from '../harness/cluster.ts';
 import {
   batchesIn,
   collectLogs,
@@ -16,7 +14,7 @@ import {
   restartBrokers,
   type LostQuorum,
 } from '../harness/lost-quorum.ts';
-import { run as runCommand } from '../harness/process.ts';
+import { formatNode } from '../harness/milena-node.ts';
 
 export const title =
   "quorum recover takes a broker's metadata log when the surviving controller is behind, and when no controller disk is left";
@@ -54,8 +52,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const { leaderEpoch } = await partitionOf(cluster, 'orders');
     await cluster.kill9('controller', survivor);
     for (const id of cluster.ids('controller')) rmSync(logDirOf(cluster, 'controller', id), { recursive: true });
-    const format = ['storage', 'format', '--cluster-id', clusterId, '--no-initial-controllers'];
-    await runCommand(process.execPath, [milena, ...format, '--config', configOf(cluster, lost[0]!)]);
+    await formatNode(cluster.configFile('controller', lost[0]!), { clusterId, flags: ['--no-initial-controllers'] });
     const second = await recoverAndCheck({ ...scenario, leaderEpoch }, lost[0]!, 3);
     note(`no controller disk was left: recovered from node ${second.sourceNodeId}`);
   } finally {

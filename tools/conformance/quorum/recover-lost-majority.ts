@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { untilQuorum } from '../harness/clients/controllers.ts';
-import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
+import { milenaJson, runMilena, type Cluster } from '../harness/cluster.ts';
 import { collectLogs, recover, type RecoveryPlan } from '../harness/lost-quorum.ts';
-import { expect, run as runCommand, until } from '../harness/process.ts';
+import { expect, until } from '../harness/process.ts';
 import { fetchFrom } from '../harness/secured/client-security.ts';
 
 export const title =
@@ -17,12 +17,6 @@ export const isQuiet = true;
 const wedgedWithinMs = 15_000;
 const watchedForMs = 8_000;
 
-async function isReady(cluster: Cluster, id: number) {
-  const monitor = cluster.monitor('controller', id);
-  const response = await fetchFrom(monitor, '/readyz', { signal: AbortSignal.timeout(2_000) }).catch(() => undefined);
-  return response?.status === 200;
-}
-
 /** Polls a controller's `/readyz` and records every time at which it was ready. */
 function watchReadiness(cluster: Cluster, id: number) {
   const yes: string[] = [];
@@ -30,7 +24,7 @@ function watchReadiness(cluster: Cluster, id: number) {
   let isWatching = true;
   const watching = (async () => {
     for (; isWatching; await delay(50)) {
-      if (await isReady(cluster, id)) yes.push(new Date().toISOString());
+      if (await cluster.reportsReady('controller', id)) yes.push(new Date().toISOString());
       polls += 1;
     }
   })();
@@ -44,26 +38,13 @@ function watchReadiness(cluster: Cluster, id: number) {
 }
 
 const tryCreate = (cluster: Cluster, name: string) =>
-  runCommand(
-    process.execPath,
-    [
-      milena,
-      'topic',
-      'create',
-      name,
-      '--partitions',
-      '2',
-      '--replication-factor',
-      '1',
-      '--bootstrap-server',
-      cluster.bootstrap,
-    ],
-    { anyExit: true, timeoutMs: 60_000 },
-  );
+  runMilena(['topic', 'create', name, '--partitions=2', '--replication-factor=1', '-b', cluster.bootstrap], {
+    anyExit: true,
+    timeoutMs: 60_000,
+  });
 
 async function restarted(cluster: Cluster, id: number) {
-  cluster.signal('controller', id, 'SIGTERM');
-  await cluster.exited('controller', id, 20_000);
+  await cluster.terminate('controller', id, 20_000);
   cluster.restart('controller', id);
   await until(`controller ${id} to serve`, 30_000, async () => {
     const monitor = cluster.monitor('controller', id);
@@ -84,7 +65,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     await until(
       'the survivor to say that it is not ready',
       wedgedWithinMs,
-      async () => !(await isReady(cluster, survivor)),
+      async () => !(await cluster.reportsReady('controller', survivor)),
     );
     watch = watchReadiness(cluster, survivor);
     await delay(watchedForMs);
@@ -96,8 +77,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     expect(running.code === 2, `a wrong cluster id was taken for consent: ${running.stdout}${running.stderr}`);
     await restarted(cluster, survivor);
     await delay(watchedForMs / 2);
-    cluster.signal('controller', survivor, 'SIGTERM');
-    await cluster.exited('controller', survivor, 20_000);
+    await cluster.terminate('controller', survivor, 20_000);
     const { polls, yes } = await watch.stop();
     expect(yes.length === 0, `a controller without a majority reported that it was ready at ${yes}`);
     note(`polled ${polls} times, before and after a restart, it never reported that it was ready`);

@@ -5,15 +5,15 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startAdminLoad } from '../harness/clients/admin-load.ts';
 import type { AdminResponse } from '../harness/clients/admin-messages.ts';
 import {
-  configOf,
   describeQuorum,
   directoryOf,
   startJoiner,
   untilQuorum,
   type QuorumDescription,
 } from '../harness/clients/controllers.ts';
-import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
-import { expect, run as runCommand, type RunResult } from '../harness/process.ts';
+import { milenaJson, runMilena, type Cluster } from '../harness/cluster.ts';
+import { formatNode } from '../harness/milena-node.ts';
+import { expect, type RunResult } from '../harness/process.ts';
 import { readProperties, writeProperties } from '../harness/properties.ts';
 import { fetchFrom, javaSecurityFile } from '../harness/secured/client-security.ts';
 
@@ -36,7 +36,7 @@ function quorumCommand(cluster: Cluster, ...args: (string | number)[]) {
   const controllers = ['--bootstrap-controller', addressesOf(cluster, cluster.ids('controller')).join()];
   const credentials = operatorConfig === undefined ? [] : ['--command-config', operatorConfig];
   const connection = args.includes('-b') || args.includes('--command-config') ? [] : [...controllers, ...credentials];
-  return runCommand(process.execPath, [milena, 'quorum', ...args.map(String), ...connection], {
+  return runMilena(['quorum', ...args.map(String), ...connection], {
     anyExit: true,
     timeoutMs: 130_000,
   });
@@ -61,11 +61,10 @@ async function expectOutcome(command: Promise<RunResult>, code: number, text: Re
 
 /** Kills a controller, and starts it on an empty, formatted disk. */
 async function replaceDisk(cluster: Cluster, id: number, clusterId: string) {
-  const config = configOf(cluster, id);
+  const config = cluster.configFile('controller', id);
   await cluster.kill9('controller', id);
   rmSync(readProperties(config)['log.dirs']!, { recursive: true });
-  const format = ['storage', 'format', '--cluster-id', clusterId, '--config', config, '--no-initial-controllers'];
-  await runCommand(process.execPath, [milena, ...format]);
+  await formatNode(config, { clusterId, flags: ['--no-initial-controllers'] });
   cluster.restart('controller', id);
 }
 

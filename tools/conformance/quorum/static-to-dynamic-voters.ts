@@ -56,12 +56,10 @@ async function rejectedWithout(cluster: Cluster, ids: number[]) {
 /** Replaces controller.quorum.voters with bootstrap servers in a rolling restart. */
 async function forgetsTheSetting(cluster: Cluster, ids: number[], servers: string[]) {
   for (const id of ids) {
-    const { argv } = cluster.process('broker', id);
-    const config = argv[argv.indexOf('--config') + 1]!;
+    const config = cluster.configFile('broker', id);
     const { 'controller.quorum.voters': _former, ...rest } = readProperties(config);
     writeProperties(config, { ...rest, 'controller.quorum.bootstrap.servers': servers.join() });
-    cluster.signal('broker', id, 'SIGTERM');
-    await cluster.exited('broker', id, 20_000);
+    await cluster.terminate('broker', id, 20_000);
     cluster.restart('broker', id);
     await cluster.seesBrokers(ids.length, boundMs);
   }
@@ -85,7 +83,7 @@ export async function run(note: Note) {
       `voters without directory: ${JSON.stringify(voters)}`,
     );
     note(`kraft.version 1, voters ${voters.map(({ id }) => id).join(', ')}`);
-    const set = { 'process.roles': 'controller', 'controller.quorum.voters': '' };
+    const set = { 'controller.quorum.voters': '' };
     const config = await startJoiner(cluster, { id: 14, model: ids[0]!, bootstrap: servers, set });
     const follows = ({ observers }: QuorumDescription) => observers.some(({ id }) => id === 14);
     await untilQuorum('14 to follow', cluster, ids, follows);

@@ -1,10 +1,12 @@
-import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milena, milenaJson, type Cluster, type ClusterProcess } from '../harness/cluster.ts';
-import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
+import { createTopic, milenaJson, type Cluster } from '../harness/cluster.ts';
+import { metadataOf, partitionsOf, produceLines, readAll } from '../harness/clients/kcat.ts';
+import { configureNode, formatNode } from '../harness/milena-node.ts';
+import { listenersText, nodeProperties } from '../harness/node-properties.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
-import { propertiesModelledOn, readProperties, reservePort, writeProperties } from '../harness/properties.ts';
+import { freeListeners, propertiesModelledOn, readProperties } from '../harness/properties.ts';
 
 export const title = 'a duplicate broker id is rejected; a broker with an empty disk catches up before it leads';
 export const needs = ['kcat'];
@@ -15,29 +17,26 @@ export const timeoutMs = 120_000;
 const topic = 'identity';
 const records = 50_000;
 
-/** The properties file of a process, as its argv names it. */
-const configOf = (process_: ClusterProcess) => process_.argv[process_.argv.indexOf('--config') + 1]!;
-
 /**
  * Starts a second broker 1 with its own data. It must exit with an error that names the ID and its holder's address.
  */
 async function impostor(cluster: Cluster, clusterId: string, note: Note) {
   const original = cluster.process('broker', 1);
-  const properties = propertiesModelledOn(configOf(original), 'impostor');
+  const originalConfig = cluster.configFile('broker', 1);
   const directory = join(cluster.data, 'impostor');
-  mkdirSync(directory);
-  const ports = [await reservePort(), await reservePort(), await reservePort()];
   const config = join(directory, 'server.properties');
-  const listeners = `PLAINTEXT://127.0.0.1:${ports[0]},INTERNAL://127.0.0.1:${ports[1]}`;
-  writeProperties(config, {
-    ...properties,
-    'log.dirs': join(directory, 'data'),
-    listeners,
-    'advertised.listeners': listeners,
-    'monitor.listeners': `HTTP://127.0.0.1:${ports[2]}`,
-  });
-  await format(clusterId, config);
-  const argv = original.argv.map((word) => (word === configOf(original) ? config : word));
+  const listeners = await freeListeners(['PLAINTEXT', 'INTERNAL', 'monitor']);
+  const argv = original.argv.map((word) => (word === originalConfig ? config : word));
+  configureNode(
+    { ...original, listeners, config, argv },
+    {
+      ...propertiesModelledOn(originalConfig, 'impostor'),
+      ...nodeProperties({ listeners }),
+      'advertised.listeners': listenersText(listeners, ['PLAINTEXT', 'INTERNAL']),
+      'log.dirs': join(directory, 'data'),
+    },
+  );
+  await formatNode(config, { clusterId });
   const outcome = await runCommand(argv[0]!, argv.slice(1), { cwd: original.cwd, anyExit: true, timeoutMs: 20_000 });
   const line = outcome.stderr.trim().split('\n').at(-1)!;
   expect(
@@ -50,47 +49,33 @@ async function impostor(cluster: Cluster, clusterId: string, note: Note) {
   expect(cluster.isAlive('broker', 1), 'the rightful broker 1 is gone');
 }
 
-async function format(clusterId: string, config: string) {
-  await runCommand(process.execPath, [milena, 'storage', 'format', '--cluster-id', clusterId, '--config', config]);
-}
-
 /** Empties the log directory of a stopped broker and formats it again. */
 async function wipe(cluster: Cluster, clusterId: string, id: number) {
-  const config = configOf(cluster.process('broker', id));
+  const config = cluster.configFile('broker', id);
   const directory = readProperties(config)['log.dirs']!;
   for (const name of readdirSync(directory)) {
     const path = join(directory, name);
     if (path !== config && path !== dirname(config)) rmSync(path, { recursive: true });
   }
-  await format(clusterId, config);
+  await formatNode(config, { clusterId });
 }
 
 export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000'] });
   try {
-    await milenaJson(
-      'topic',
-      'create',
-      topic,
-      '--partitions',
-      '6',
-      '--replication-factor',
-      '3',
-      '--bootstrap-server',
-      cluster.bootstrap,
-    );
+    await createTopic(cluster.bootstrap, topic, { partitions: 6, replicas: 3 });
     await produceLines(cluster.bootstrap, topic, (stdin) => {
       for (let index = 0; index < records; index += 1) stdin.write(`${index}\n`);
       stdin.end();
     });
-    const { clusterId } = await milenaJson('storage', 'info', '--config', configOf(cluster.process('broker', 1)));
+    const { clusterId } = await milenaJson('storage', 'info', '--config', cluster.configFile('broker', 1));
     await impostor(cluster, clusterId, note);
 
     await cluster.kill9('broker', 2);
     // The killed process stays in the ISRs until it is fenced, which would pass for a broker that has caught up.
     await until('broker 2 to leave the ISRs', 30_000, async () => {
       for (const id of [1, 3]) {
-        const { partitions } = (await metadataOf(cluster.listener('broker', id, 'PLAINTEXT'), topic)).topics[0]!;
+        const partitions = await partitionsOf(cluster.listener('broker', id, 'PLAINTEXT'), topic);
         if (partitions.some(({ isrs }) => isrs.some((member) => member.id === 2))) return false;
       }
       return true;
@@ -99,7 +84,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     cluster.restart('broker', 2);
     let samples = 0;
     await until('broker 2 to be refilled', 60_000, async () => {
-      const partitions = (await metadataOf(cluster.bootstrap, topic)).topics[0]!.partitions;
+      const partitions = await partitionsOf(cluster.bootstrap, topic);
       for (const { partition, leader, isrs } of partitions) {
         const inSync = isrs.some(({ id }) => id === 2);
         expect(leader !== 2 || inSync, `broker 2 leads partition ${partition} outside its ISR`);

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { electPreferredLeaders, failLeader } from '../harness/fail-leader.ts';
 import { untilFastFencingAllowed } from '../harness/hung-brokers.ts';
@@ -25,8 +25,7 @@ export async function run(note: Note) {
   const { bootstrap } = cluster;
   let load;
   try {
-    const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
-    await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
+    await createTopic(bootstrap, topic, { partitions, replicas: 3 });
     load = await startLoad({ bootstrap, topic, partitions, rate: 300, directory: cluster.data });
     const took = [];
     for (let round = 0; round < rounds; round += 1) {

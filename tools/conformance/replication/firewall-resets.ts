@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ProcessRole } from '@milena/model';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { metadataOf, readAll } from '../harness/clients/kcat.ts';
+import { partitionsOf, readAll } from '../harness/clients/kcat.ts';
 import { startLoad } from '../harness/clients/load.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { installFirewall } from '../harness/firewall.ts';
 import { fencingMetrics, untilFullIsr } from '../harness/hung-brokers.ts';
 import { expect, until } from '../harness/process.ts';
@@ -30,7 +30,7 @@ const OUTAGES: Record<
   (cluster: Cluster, firewall: Awaited<ReturnType<typeof installFirewall>>) => Promise<void>
 > = {
   async 'resets between a leader and the other nodes'(cluster, firewall) {
-    const { leader } = (await metadataOf(cluster.bootstrap, topic)).topics[0]!.partitions[0]!;
+    const { leader } = (await partitionsOf(cluster.bootstrap, topic))[0]!;
     const controllers = cluster.ids('controller');
     const others = cluster.ids('broker').filter((id) => id !== leader);
     const ofOthers = [...addresses(cluster, 'controller', controllers), ...addresses(cluster, 'broker', others)];
@@ -81,8 +81,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster({ set });
   try {
     const firewall = await installFirewall(cluster);
-    const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
-    await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', cluster.bootstrap);
+    await createTopic(cluster.bootstrap, topic, { partitions, replicas: 3 });
     const failures = [];
     for (const [index, [name, outage]] of Object.entries(OUTAGES).entries()) {
       const { fencings, lost, acknowledged } = await underLoad(cluster, `p${index}`, async () => {

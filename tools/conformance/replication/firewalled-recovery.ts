@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import { installFirewall } from '../harness/firewall.ts';
 import { expect } from '../harness/process.ts';
 
@@ -23,7 +23,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const firewall = await installFirewall(cluster);
     const interBroker = brokers.map((id) => cluster.listener('broker', id, 'INTERNAL'));
     await firewall.reject(cluster.ids('controller'), interBroker);
-    await milenaJson('topic', 'create', topic, '--partitions=1', '--replication-factor=2', '-b', cluster.bootstrap);
+    await createTopic(cluster.bootstrap, topic, { partitions: 1, replicas: 2 });
     await produceLines(cluster.bootstrap, topic, 'record\n'.repeat(records));
     for (const id of brokers) await cluster.kill9('broker', id);
     for (const id of brokers) cluster.restart('broker', id);

@@ -3,10 +3,11 @@ import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { kafkaTool, mainClasses } from '../harness/clients/kafka-tools.ts';
+import { produce } from '../harness/clients/kcat.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import { kafkaClassPath } from '../harness/prerequisites.ts';
-import { expect, run as runCommand, until, withDetails } from '../harness/process.ts';
+import { expect, until, withDetails } from '../harness/process.ts';
 import { javaToolSecurity } from '../harness/secured/client-security.ts';
 
 export const title =
@@ -60,8 +61,7 @@ function startConsumers(address: string) {
 
 async function assignRacks(cluster: Cluster) {
   for (const id of [ofJava, ofLibrdkafka]) {
-    cluster.signal('broker', id, 'SIGTERM');
-    await cluster.exited('broker', id, boundMs);
+    await cluster.terminate('broker', id, boundMs);
     cluster.restart('broker', id, ['--set', `broker.rack=rack-${id}`]);
   }
   for (const id of [ofJava, ofLibrdkafka]) await cluster.isReady('broker', id, boundMs);
@@ -74,8 +74,6 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     return valueOf(text, name, labels) ?? 0;
   };
   const address = cluster.listener('broker', leader, 'PLAINTEXT');
-  const produce = (value: string, acks: 'all' | number) =>
-    runCommand('kcat', ['-b', address, '-P', '-t', topic, '-X', `acks=${acks}`], { input: `${value}\n` });
   let consumers: ReturnType<typeof startConsumers> = [];
   const expectRead = (...values: string[]) =>
     until(`both consumers to read ${values.join()}`, boundMs, () =>
@@ -84,12 +82,12 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   try {
     await assignRacks(cluster);
     await kafkaTool('kafka-topics', address, '--create', '--topic', topic, '--replica-assignment', '1:2:3:4');
-    await produce('first', 'all');
+    await produce(address, topic, 'first\n', { settings: ['acks=all'] });
     consumers = startConsumers(address);
     await expectRead('first');
 
     cluster.signal('broker', paused, 'SIGSTOP');
-    await produce('second', 1);
+    await produce(address, topic, 'second\n', { settings: ['acks=1'] });
     for (const id of [ofJava, ofLibrdkafka]) {
       await until(`the uncommitted record on broker ${id}`, boundMs, async () => {
         return (await metric(id, 'kafka_log_log_logendoffset', { topic })) === 2;

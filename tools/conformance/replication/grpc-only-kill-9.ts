@@ -65,8 +65,7 @@ async function whileWritingZnodes(cluster: Cluster, note: Note, work: () => Prom
 /** The control: the proxies count the framed stream of a follower, which then falls back to gRPC and catches up. */
 async function checkFramedIsCounted(cluster: Cluster, traffic: Traffic, note: Note) {
   const id = cluster.ids('broker')[0]!;
-  await cluster.kill9('broker', id);
-  cluster.restart('broker', id, ['--set', 'replica.fetch.transport=framed']);
+  await cluster.killAndRestart('broker', id, ['--set', 'replica.fetch.transport=framed']);
   await until('a connection that is not HTTP/2', 60_000, () => traffic.nonHttp2Connections > 0);
   await cluster.inEveryIsr('kills', id, 30_000);
   note(`control with framed: ${traffic.nonHttp2Connections} connections were not HTTP/2`);

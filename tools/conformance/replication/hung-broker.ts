@@ -4,7 +4,7 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { fencingMetrics, hangBroker, untilFastFencingAllowed, untilFullIsr } from '../harness/hung-brokers.ts';
 import { expect, until } from '../harness/process.ts';
 
@@ -21,9 +21,8 @@ const replacedWithinMs = 3_000;
 const pauseMs = 3_000;
 const partitions = 3;
 
-async function createTopic({ bootstrap }: Cluster, topic: string) {
-  const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
-  await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
+async function createInSyncTopic({ bootstrap }: Cluster, topic: string) {
+  await createTopic(bootstrap, topic, { partitions, replicas: 3 });
   await untilFullIsr(bootstrap, topic);
 }
 
@@ -67,7 +66,7 @@ async function hangBrokers(cluster: Cluster, note: Note) {
   for (const id of cluster.ids('broker').filter((each) => each !== active)) {
     // A new topic has a partition that this broker leads, wherever earlier rounds have moved the leaders.
     const topic = `round-${id}`;
-    await createTopic(cluster, topic);
+    await createInSyncTopic(cluster, topic);
     await untilFastFencingAllowed(cluster);
     const took = await hangBroker({ bootstrap: cluster.bootstrap, topic, id, pid: cluster.pid('broker', id) });
     const text = `broker ${id}: new leaders after ${Math.round(took.newLeadersMs)} ms, acks=all after ${Math.round(took.acksAllMs)} ms`;
@@ -81,7 +80,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const { bootstrap, data: directory } = cluster;
   let load;
   try {
-    await createTopic(cluster, 'load');
+    await createInSyncTopic(cluster, 'load');
     load = await startLoad({ bootstrap, topic: 'load', partitions, rate: 100, directory });
     await hangControllers(cluster, note);
     await hangBrokers(cluster, note);

@@ -1,9 +1,9 @@
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { PLAINTEXT_KINDS } from '../harness/cluster-kinds.ts';
-import { metadataOf, readAll } from '../harness/clients/kcat.ts';
+import { metadataOf, partitionsOf, readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad, type Load } from '../harness/clients/load.ts';
 import { untilFastFencingAllowed } from '../harness/hung-brokers.ts';
 import { expect, median, spread, until } from '../harness/process.ts';
@@ -40,7 +40,7 @@ async function oneRound(cluster: Cluster, load: Load, worstMs: number) {
       .find((each) => each.partition === partition && each.error === undefined && each.sent > killedOnMonotonic);
     return row?.done;
   });
-  const leaderAfter = (await metadataOf(cluster.bootstrap, topic)).topics[0]!.partitions.find(
+  const leaderAfter = (await partitionsOf(cluster.bootstrap, topic)).find(
     (each) => each.partition === partition,
   )!.leader;
   expect(
@@ -56,17 +56,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const cluster = await startCluster();
   let load;
   try {
-    const address = ['--bootstrap-server', cluster.bootstrap];
-    await milenaJson(
-      'topic',
-      'create',
-      topic,
-      '--partitions',
-      `${partitions}`,
-      '--replication-factor',
-      '3',
-      ...address,
-    );
+    await createTopic(cluster.bootstrap, topic, { partitions, replicas: 3 });
     load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 300, directory: cluster.data });
     await delay(1_000);
     const max = cluster.hasQuorum ? failoverMsMax.kraft : failoverMsMax.zookeeper;

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import { fencingMetrics, untilFastFencingAllowed } from '../harness/hung-brokers.ts';
 import { expect } from '../harness/process.ts';
 import { withProxiedCluster, type ProxiedCluster } from '../harness/proxied-cluster.ts';
@@ -20,7 +20,7 @@ const topic = 'events';
 export async function run(note: Note) {
   const work = async ({ cluster }: ProxiedCluster) => {
     const { bootstrap, data: directory } = cluster;
-    await milenaJson('topic', 'create', topic, '--partitions', '3', '--replication-factor', '3', '-b', bootstrap);
+    await createTopic(bootstrap, topic, { partitions: 3, replicas: 3 });
     await untilFastFencingAllowed(cluster);
     const before = await fencingMetrics(cluster);
     const load = await startLoad({ bootstrap, topic, partitions: 3, rate: 100, directory });

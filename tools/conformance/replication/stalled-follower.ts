@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { metadataOf, readAll } from '../harness/clients/kcat.ts';
+import { partitionsOf, readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad, type Load } from '../harness/clients/load.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import { fencingMetrics, untilFastFencingAllowed } from '../harness/hung-brokers.ts';
 import { expect, until } from '../harness/process.ts';
 
@@ -22,13 +22,12 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const { bootstrap } = cluster;
   let load: Load | undefined;
   try {
-    const shape = ['--partitions', '1', '--replication-factor', '3', '--config', 'min.insync.replicas=3'];
-    await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
+    await createTopic(bootstrap, topic, { partitions: 1, replicas: 3, configs: ['min.insync.replicas=3'] });
     const set = { 'enable.idempotence': false };
     load = await startLoad({ bootstrap, topic, partitions: 1, set, directory: cluster.data });
     await until('the first write', 30_000, () => load!.rows().length > 0);
     await untilFastFencingAllowed(cluster);
-    const { leader } = (await metadataOf(bootstrap, topic)).topics[0]!.partitions[0]!;
+    const { leader } = (await partitionsOf(bootstrap, topic))[0]!;
     const follower = cluster.ids('broker').find((id) => id !== leader)!;
     cluster.signal('broker', follower, 'SIGSTOP');
     await delay(stallMs);

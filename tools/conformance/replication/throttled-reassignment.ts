@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { milenaJson, type Cluster } from '../harness/cluster.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
-import { metadataOf, produceLines } from '../harness/clients/kcat.ts';
+import { partitionsOf, produceLines } from '../harness/clients/kcat.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
 import { expect, until } from '../harness/process.ts';
 import { fetchFrom } from '../harness/secured/client-security.ts';
@@ -41,8 +41,9 @@ async function timedMove(cluster: Cluster, target: number, start: () => Promise<
   };
   const [seconds] = await Promise.all([measure(), start()]);
   await until('the reassignment to complete', 30_000, async () => {
-    const { topics } = await metadataOf(cluster.bootstrap, topic);
-    return topics[0]!.partitions.every(({ replicas }) => replicas.length === 1 && replicas[0]!.id === target);
+    return (await partitionsOf(cluster.bootstrap, topic)).every(
+      ({ replicas }) => replicas.length === 1 && replicas[0]!.id === target,
+    );
   });
   expect(seconds >= 12 && seconds <= 20, `the move to broker ${target} took ${seconds.toFixed(1)} s`);
   return seconds.toFixed(1);

@@ -3,11 +3,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { ProcessRole } from '@milena/model';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { random } from '../harness/case-random.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { metadataOf, readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { spread, until, withDetails } from '../harness/process.ts';
-import { fetchFrom } from '../harness/secured/client-security.ts';
 
 export const title =
   'after kill -9 of every process, all partitions get leaders once the last broker is back, and no record is lost';
@@ -34,11 +33,6 @@ async function untilLed(cluster: Cluster) {
   return performance.now() - started;
 }
 
-async function isReady(cluster: Cluster, id: number) {
-  const response = await fetchFrom(cluster.monitor('broker', id), '/readyz').catch(() => undefined);
-  return response?.status === 200;
-}
-
 /** Runs one outage of all brokers and, if `killsControllers`, of all controllers. */
 async function outage(
   cluster: Cluster,
@@ -52,11 +46,11 @@ async function outage(
   const others = victims.filter(({ role, id }) => role !== 'broker' || id !== awayId);
   for (const { role, id } of others) cluster.restart(role, id);
   for (const { role, id } of others) {
-    if (role === 'broker') await until(`broker ${id} to be ready`, 60_000, () => isReady(cluster, id));
+    if (role === 'broker') await cluster.isReady(role, id, 60_000);
   }
   await pause(Math.max(0, returnsAt - performance.now()));
   cluster.restart('broker', awayId);
-  await until(`broker ${awayId} to be ready`, 60_000, () => isReady(cluster, awayId));
+  await cluster.isReady('broker', awayId, 60_000);
   return untilLed(cluster);
 }
 
@@ -66,9 +60,7 @@ export async function run(note: Note, { startCluster, rounds: requestedRounds }:
   const cluster = await startCluster({ set: ['broker.session.timeout.ms=3000'] });
   let load;
   try {
-    const address = ['--bootstrap-server', cluster.bootstrap];
-    const shape = ['--partitions', `${partitions}`, '--replication-factor', '3', '--config', 'min.insync.replicas=2'];
-    await milenaJson('topic', 'create', topic, ...shape, ...address);
+    await createTopic(cluster.bootstrap, topic, { partitions, replicas: 3, configs: ['min.insync.replicas=2'] });
     load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, directory: cluster.data });
     const brokers = cluster.ids('broker');
     const led = [];

@@ -6,7 +6,7 @@ import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
 import type { Note } from '../harness/case-context.ts';
-import { milena } from '../harness/cluster.ts';
+import { runMilena } from '../harness/cluster.ts';
 import { grpcurl } from '../harness/prerequisites.ts';
 import { expect, run as runCommand, until, withDetails } from '../harness/process.ts';
 import { writeProperties } from '../harness/properties.ts';
@@ -74,7 +74,7 @@ async function grpc({ node, directory }: Fixture, as: readonly string[], method:
 /** Runs a command through the gateway, with a client properties file of the security directory. */
 async function cli({ node, directory }: Fixture, words: string, user = 'admin') {
   const options = ['--admin-server', node.at.GRPC, '--command-config', directory.file(`${user}.properties`)];
-  return (await runCommand(process.execPath, [milena, ...words.split(' '), ...options])).stdout;
+  return (await runMilena([...words.split(' '), ...options])).stdout;
 }
 
 async function authentication(fixture: Fixture) {
@@ -137,7 +137,7 @@ async function ownIdentity(fixture: Fixture) {
   const config = directory.file('stolen.properties');
   writeProperties(config, { ...directory.stores, 'security.protocol': 'SSL', 'ssl.keystore.location': keystore });
   const consume = (topic: string) =>
-    runCommand(process.execPath, [milena, 'consume', topic, '-e', '-b', node.at.INTERNAL, '--command-config', config]);
+    runMilena(['consume', topic, '-e', '-b', node.at.INTERNAL, '--command-config', config]);
   match((await consume('_schemas')).stdout, /salaries-value/);
   await expectRejection(fixture, () => consume('orders'), /TOPIC_AUTHORIZATION_FAILED/, /Service:schema-registry/);
   await register(fixture, fixture.alice, 'orders-key', 'int');
@@ -208,9 +208,8 @@ export async function run(note: Note) {
   const issuer = await startIssuer();
   let node;
   try {
-    const roles = directory.keys['process.roles']!;
-    const set = { ...issuer.keys, 'process.roles': roles, 'sasl.enabled.mechanisms': 'SCRAM-SHA-512,OAUTHBEARER' };
-    node = await startSecuredNode(directory, { set });
+    const set = { ...issuer.keys, 'sasl.enabled.mechanisms': 'SCRAM-SHA-512,OAUTHBEARER' };
+    node = await startSecuredNode(directory, { set, registry: true });
     const password = randomUUID();
     const fixture = {
       directory,

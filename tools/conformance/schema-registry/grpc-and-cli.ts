@@ -5,7 +5,7 @@ import type { ProcessRole } from '@milena/model';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { adminCallers, runGrpcurl, type AdminError } from '../harness/clients/admin-callers.ts';
 import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
-import { milena, type Cluster } from '../harness/cluster.ts';
+import { milena, runMilena, type Cluster } from '../harness/cluster.ts';
 import { grpcurl } from '../harness/prerequisites.ts';
 import { expect, run as runTool, until } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
@@ -65,7 +65,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
       importSchema,
       callDirectly,
       ...(clientCredentials() ? [authorize] : []),
-      failOver,
+      pauseAndKillRegistries,
     ];
     for (const step of steps) await step(context);
   } finally {
@@ -142,7 +142,7 @@ async function callDirectly({ registry, schema }: Context) {
 async function authorize({ cluster, gateway, registry, schema }: Context) {
   const file = (name: string) => join(cluster.data, 'security', name);
   const asAdmin = ['--admin-server', gateway, '--command-config', file('admin.properties')];
-  await runTool(process.execPath, [milena, 'acl', 'deny', 'app', 'ALL', 'subject', 'old', ...asAdmin]);
+  await runMilena(['acl', 'deny', 'app', 'ALL', 'subject', 'old', ...asAdmin]);
   for (const at of [gateway, registry]) {
     await until(
       'the ACL to hide the subject',
@@ -156,7 +156,9 @@ async function authorize({ cluster, gateway, registry, schema }: Context) {
   const claim = JSON.stringify({ principal: 'User:admin', remoteAddress: '127.0.0.1:1', method: 'ListSubjects' });
   const request = ['-d', claim, registry, 'milena.registry.v1.RegistryService/Forward'];
   const withCertificate = (role: ProcessRole) => {
-    const keystore = /^ssl\.keystore\.location=(.+)$/m.exec(readFileSync(configOf(cluster, role), 'utf8'))?.[1];
+    const keystore = /^ssl\.keystore\.location=(.+)$/m.exec(
+      readFileSync(cluster.configFile(role, cluster.ids(role)[0]!), 'utf8'),
+    )?.[1];
     return runTool(grpcurl(), ['-cacert', file('ca.crt'), '-cert', `${keystore}`, '-key', `${keystore}`, ...request], {
       anyExit: true,
     });
@@ -174,12 +176,7 @@ async function authorize({ cluster, gateway, registry, schema }: Context) {
   );
 }
 
-function configOf(cluster: Cluster, role: ProcessRole) {
-  const { argv } = cluster.process(role, cluster.ids(role)[0]!);
-  return argv[argv.indexOf('--config') + 1]!;
-}
-
-async function failOver({ cluster, gateway, schema, note }: Context) {
+async function pauseAndKillRegistries({ cluster, gateway, schema, note }: Context) {
   const call = adminCallers.grpcurl({ grpc: gateway });
   // The second round pauses the instance to which the gateway has failed over.
   for (const id of cluster.ids('registry')) {

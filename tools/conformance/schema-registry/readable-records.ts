@@ -4,10 +4,10 @@ import { performance } from 'node:perf_hooks';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startClient, type RunningClient } from '../harness/client-matrix/conversation.ts';
 import type { FullAdminResponse } from '../harness/clients/admin-messages.ts';
-import { milena, type Cluster } from '../harness/cluster.ts';
+import { runMilena, type Cluster } from '../harness/cluster.ts';
 import { adminCalls, consoleUrl, type HttpAdminCall } from '../harness/console/admin-calls.ts';
 import { serializersPython } from '../harness/prerequisites.ts';
-import { expect, run as runProgram, until, type RunOptions, type RunResult } from '../harness/process.ts';
+import { expect, until, type RunOptions, type RunResult } from '../harness/process.ts';
 import { readProperties, writeProperties } from '../harness/properties.ts';
 import { registryCalls, registryUrls, type RegistryCall } from '../harness/schema-registry.ts';
 import { clientCredentials } from '../harness/secured/client-security.ts';
@@ -149,18 +149,9 @@ const firstValue = async (admin: HttpAdminCall, topic: string) =>
 /** A caller who may not read a subject gets none of its schema, although the gateway has just used that schema. */
 async function deniedSubject({ cluster, admin, gateway }: Context) {
   const asAdmin = ['--admin-server', gateway, '--command-config', join(cluster.data, 'security', 'admin.properties')];
-  await runProgram(process.execPath, [milena, 'acl', 'deny', 'app', 'ALL', 'subject', 'counters-value', ...asAdmin]);
+  await runMilena(['acl', 'deny', 'app', 'ALL', 'subject', 'counters-value', ...asAdmin]);
   await until('the denial', 30_000, async () => Boolean((await firstValue(admin, 'counters')).errorMessage));
-  const search = await runProgram(process.execPath, [
-    milena,
-    'topic',
-    'search',
-    'counters',
-    'count',
-    '-n',
-    '1',
-    ...asAdmin,
-  ]);
+  const search = await runMilena(['topic', 'search', 'counters', 'count', '-n', '1', ...asAdmin]);
   expect(search.stdout.includes(counter(0)), `the administrator found ${search.stdout}`);
   const denied = JSON.stringify(await firstValue(admin, 'counters'));
   expect(!denied.includes('"count') && !denied.includes('Counter'), `the denied caller got ${denied}`);
@@ -232,8 +223,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   try {
     const gateway = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
     const env = { MILENA_BOOTSTRAP_SERVER: cluster.bootstrap, MILENA_ADMIN_SERVER: gateway };
-    const cli = (command: readonly string[], options = {}) =>
-      runProgram(process.execPath, [milena, ...command], { env, ...options });
+    const cli = (command: readonly string[], options = {}) => runMilena(command, { env, ...options });
     const admin = adminCalls(consoleUrl(cluster));
     const formats = (await loadFormats(cluster.data)).filter(({ name }) => name in FILES);
     for (const topic of [...Object.keys(FILES), 'counters', 'unknown'])

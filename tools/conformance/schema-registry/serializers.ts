@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import kafkajs from 'kafkajs';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startClient, type RunningClient } from '../harness/client-matrix/conversation.ts';
-import { milena, type Cluster } from '../harness/cluster.ts';
+import { runMilena, type Cluster } from '../harness/cluster.ts';
 import { goSerializer, serializersPython } from '../harness/prerequisites.ts';
-import { expect, run as runCommand, withDetails } from '../harness/process.ts';
+import { expect, withDetails } from '../harness/process.ts';
 import { registryCalls, registryUrls, type RegistryCall } from '../harness/schema-registry.ts';
 import { kafkajsSecurity } from '../harness/secured/client-security.ts';
 import {
@@ -113,7 +113,7 @@ async function readWithCli(cluster: Cluster, writes: readonly Write[]) {
     MILENA_ADMIN_SERVER: cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC'),
   };
   const options = ['--exit', '--format', '["%t",%v]\\n'];
-  const { stdout } = await runCommand(process.execPath, [milena, 'consume', ...topics, ...options], { env });
+  const { stdout } = await runMilena(['consume', ...topics, ...options], { env });
   const lines = stdout.trim().split('\n');
   deepStrictEqual(
     new Set(lines.map((line): unknown => JSON.parse(line))),

@@ -5,17 +5,17 @@ import { connect } from 'node:tls';
 import type { Note } from '../harness/case-context.ts';
 import { readAll, type metadataOf } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad, type Load, type LoadOptions } from '../harness/clients/load.ts';
-import { milena, type Cluster } from '../harness/cluster.ts';
+import { runMilena, type Cluster } from '../harness/cluster.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { expect, run as runCommand, until, type RunOptions } from '../harness/process.ts';
 import {
   amended,
+  freeAddress,
   readProperties,
-  reservePort,
   withListener,
   writeProperties,
-  type Overrides,
   type AnyProperties,
+  type Overrides,
 } from '../harness/properties.ts';
 import { makeSecurityDirectory, type SecurityDirectory } from '../harness/secured/security-directory.ts';
 
@@ -35,7 +35,7 @@ export const timeoutMs = 180_000;
 const topic = 'steady';
 const partitions = 6;
 const command = async (words: string, options?: RunOptions) =>
-  (await runCommand(process.execPath, [milena, ...words.split(' ')], options)).stdout.trim();
+  (await runMilena(words.split(' '), options)).stdout.trim();
 const withoutPlaintext = (listeners: string) => listeners.replace(/PLAINTEXT:[^,]*,/, '');
 
 /** Rolling restart with new settings. Each node is back in every ISR before the next one stops. */
@@ -43,8 +43,7 @@ async function roll({ cluster, directory, addresses }: Fixture, set: Overrides<A
   for (const id of cluster.ids('broker')) {
     const config = cluster.process('broker', id).argv.at(-1)!;
     writeProperties(config, amended(readProperties(config), set));
-    cluster.signal('broker', id, 'SIGTERM');
-    await cluster.exited('broker', id, 60_000);
+    await cluster.terminate('broker', id, 60_000);
     cluster.restart('broker', id);
     await cluster.isReady('broker', id, 60_000);
     await until(`broker ${id} in every ISR`, 60_000, async () => {
@@ -126,7 +125,7 @@ export async function run(note: Note) {
   const addresses: string[] = [];
   const loads: Load[] = [];
   try {
-    while (addresses.length < 3) addresses.push(`127.0.0.1:${await reservePort()}`);
+    while (addresses.length < 3) addresses.push(await freeAddress());
     const rows = await secure({ cluster, directory, addresses }, async (options) => {
       loads.push(await startLoad({ topic, partitions, rate: 200, directory: cluster.data, ...options }));
       return loads.at(-1)!;

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../harness/case-context.ts';
 import { random } from '../harness/case-random.ts';
 import type { AdminCall } from '../harness/clients/admin-messages.ts';
-import { milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
+import { createTopic, startCluster, type Cluster } from '../harness/cluster.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
 import { watchCommitted } from '../harness/clients/committed-offsets.ts';
 import { attack } from '../harness/clients/hostile.ts';
@@ -108,8 +108,7 @@ export async function run(note: Note) {
   });
   const open: { kill: () => void }[] = [];
   try {
-    const at = ['--bootstrap-server', cluster.bootstrap];
-    await milenaJson('topic', 'create', topic, '--partitions', '6', '--replication-factor', '3', ...at);
+    await createTopic(cluster.bootstrap, topic, { partitions: 6, replicas: 3 });
     await makeOffsetsTopic(cluster);
     const load = await startLoad({
       bootstrap: cluster.bootstrap,

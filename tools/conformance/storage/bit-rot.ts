@@ -7,9 +7,9 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import { random } from '../harness/case-random.ts';
 import type { Json } from '../harness/clients/admin-messages.ts';
 import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
-import { metadataOf } from '../harness/clients/kcat.ts';
+import { partitionsOf } from '../harness/clients/kcat.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
-import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, milena, milenaJson, runMilena, type Cluster } from '../harness/cluster.ts';
 import { python } from '../harness/prerequisites.ts';
 import { expect, run as runTool, until, withDetails } from '../harness/process.ts';
 export const title =
@@ -26,8 +26,7 @@ const TOPICS = ['plain', 'compressed', 'transactional', 'compacted'];
 const directoryOf = (cluster: Cluster, id: number, topic: string) => join(cluster.data, `broker-${id}`, `${topic}-0`);
 const closedBatches = (cluster: Cluster, id: number, topic: string) =>
   batchesIn(directoryOf(cluster, id, topic)).filter((each) => each.isClosed);
-const partitionOf = async (cluster: Cluster, topic: string) =>
-  (await metadataOf(cluster.bootstrap, topic)).topics[0]!.partitions[0]!;
+const partitionOf = async (cluster: Cluster, topic: string) => (await partitionsOf(cluster.bootstrap, topic))[0]!;
 const gatewayOf = (cluster: Cluster) => [
   '--admin-server',
   cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC'),
@@ -35,7 +34,7 @@ const gatewayOf = (cluster: Cluster) => [
 const setScrubber = (cluster: Cluster, isOn: boolean) =>
   milenaJson('config', 'set', 'broker', 'default', `log.scrubber.enable=${isOn}`, '-b', cluster.bootstrap);
 const verify = (cluster: Cluster, topic: string, ...flags: string[]) =>
-  runTool(process.execPath, [milena, 'topic', 'verify', topic, ...gatewayOf(cluster), ...flags], { anyExit: true });
+  runMilena(['topic', 'verify', topic, ...gatewayOf(cluster), ...flags], { anyExit: true });
 
 async function expectIntact(cluster: Cluster, topic: string) {
   const { code, stdout, stderr } = await verify(cluster, topic);
@@ -63,12 +62,10 @@ async function corruptionFindings(cluster: Cluster) {
 }
 
 async function fill(cluster: Cluster) {
-  const create = (topic: string, ...flags: string[]) =>
-    milenaJson('topic', 'create', topic, '--config=segment.ms=20000', '-b', cluster.bootstrap, ...flags);
-  for (const topic of TOPICS) {
-    await create(topic, '--partitions=1', '--replication-factor=3');
-  }
-  await create('two-copies', '--partitions=1', '--replication-factor=2');
+  const create = (topic: string, replicas: number) =>
+    createTopic(cluster.bootstrap, topic, { partitions: 1, replicas, configs: ['segment.ms=20000'] });
+  for (const topic of TOPICS) await create(topic, 3);
+  await create('two-copies', 2);
   await runTool(python(), [join(import.meta.dirname, '../harness/bit-rot/fill.py'), cluster.bootstrap], {
     timeoutMs: 120_000,
   });
@@ -193,8 +190,7 @@ async function checkVerify(cluster: Cluster) {
 
 async function checkStoppedBroker(cluster: Cluster) {
   const differing = snapshot(cluster);
-  cluster.signal('broker', 3, 'SIGTERM');
-  await cluster.exited('broker', 3, 30_000);
+  await cluster.terminate('broker', 3, 30_000);
   const { code, stdout } = await verify(cluster, 'plain', '-o', 'json');
   const [{ replicas }]: [Json<PartitionVerification>] = JSON.parse(stdout);
   const unchecked = replicas.filter(({ error }) => error !== '');

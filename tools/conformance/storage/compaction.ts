@@ -1,7 +1,7 @@
 import { statSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import { checkPartitionDirectory } from '../harness/clients/check-partition-directory.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { readTable, type TableRow } from '../harness/clients/kcat.ts';
@@ -90,9 +90,7 @@ export async function run(note: Note, { startCluster, rounds }: CaseContext) {
     ],
   });
   try {
-    const address = ['--bootstrap-server', cluster.bootstrap];
-    const policy = ['--config', 'cleanup.policy=compact'];
-    await milenaJson('topic', 'create', topic, '--partitions', '1', '--replication-factor', '3', ...policy, ...address);
+    await createTopic(cluster.bootstrap, topic, { partitions: 1, replicas: 3, configs: ['cleanup.policy=compact'] });
     let isWriting = true;
     const writers = Array.from({ length: producers }, (_, each) => write(cluster.bootstrap, each, keys, times));
     const written = Promise.all(writers).finally(() => (isWriting = false));
@@ -100,8 +98,7 @@ export async function run(note: Note, { startCluster, rounds }: CaseContext) {
     let kills = 0;
     while (isWriting || kills < 3) {
       const broker = (kills % 3) + 1;
-      await cluster.kill9('broker', broker);
-      cluster.restart('broker', broker);
+      await cluster.killAndRestart('broker', broker);
       await cluster.inEveryIsr(topic, broker, 60_000);
       kills += 1;
     }
@@ -117,8 +114,7 @@ export async function run(note: Note, { startCluster, rounds }: CaseContext) {
     note(`${keys} keys written ${times} times, ${kills} kills: ${rows.length} of ${keys * times} records are left`);
     if (!isLarge) await checkOtherReaders(cluster.bootstrap, rows);
     for (const id of cluster.ids('broker')) {
-      cluster.signal('broker', id, 'SIGTERM');
-      await cluster.exited('broker', id, 20_000);
+      await cluster.terminate('broker', id, 20_000);
     }
     for (const directory of directories) await checkPartitionDirectory(directory);
   } finally {

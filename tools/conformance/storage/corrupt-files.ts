@@ -1,7 +1,7 @@
-import { randomBytes } from 'node:crypto';
 import { cpSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
+import { random } from '../harness/case-random.ts';
 import { createRecords } from '../harness/clients/every-partition.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
@@ -24,7 +24,7 @@ const corruptions = {
   removed: (path: string) => rmSync(path),
   emptied: (path: string) => truncateSync(path, 0),
   'cut in half': (path: string) => truncateSync(path, statSync(path).size >>> 1),
-  'filled with noise': (path: string) => writeFileSync(path, randomBytes(statSync(path).size)),
+  'filled with noise': (path: string) => writeFileSync(path, random.bytes(statSync(path).size)),
 };
 
 const filesBelow = (directory: string) =>
@@ -64,8 +64,7 @@ export async function run(note: Note, { rounds: requestedRounds }: CaseContext) 
   try {
     const records = await createRecords(cluster.bootstrap, { topics: 1, partitionsPerTopic: partitions });
     for (let round = 0; round < rounds; round += 1) await records.writeOneEach();
-    cluster.signal('broker', 1, 'SIGTERM');
-    await cluster.exited('broker', 1, 20_000);
+    await cluster.terminate('broker', 1, 20_000);
     cpSync(data, intact, { recursive: true });
     for (const [index, file] of filesBelow(intact).entries()) {
       for (const [what, corrupt] of corruptionsOf(file, index, requestedRounds !== undefined)) {

@@ -2,9 +2,9 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { batchesIn, flip } from '../harness/bit-rot/segment-bytes.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
-import { expect, run as execute, until } from '../harness/process.ts';
+import { partitionsOf, produce, produceLines, readAll } from '../harness/clients/kcat.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
+import { expect, until } from '../harness/process.ts';
 
 export const title = 'a corrupt leader hands over its leadership only after a paused follower has its acks=1 records';
 export const needs = ['kcat'];
@@ -17,11 +17,10 @@ const topic = 'corrupt-leader';
 const withinMs = 60_000;
 const segmentMs = 500;
 
-const leaderOf = async (bootstrap: string) => (await metadataOf(bootstrap, topic)).topics[0]!.partitions[0]!.leader;
+const leaderOf = async (bootstrap: string) => (await partitionsOf(bootstrap, topic))[0]!.leader;
 
 async function loseNothing(cluster: Cluster) {
-  const shape = ['--partitions=1', '--replication-factor=2', `--config=segment.ms=${segmentMs}`];
-  await milenaJson('topic', 'create', topic, ...shape, '-b', cluster.bootstrap);
+  await createTopic(cluster.bootstrap, topic, { partitions: 1, replicas: 2, configs: [`segment.ms=${segmentMs}`] });
   await produceLines(cluster.bootstrap, topic, 'closed segment\n');
   await pause(2 * segmentMs);
   await produceLines(cluster.bootstrap, topic, 'next segment\n');
@@ -31,9 +30,7 @@ async function loseNothing(cluster: Cluster) {
   cluster.signal('broker', follower, 'SIGSTOP');
   try {
     // The fetch that the follower has in flight still gets the first record.
-    for (const input of ['first\n', 'second\n']) {
-      await execute('kcat', ['-b', bootstrap, '-P', '-t', topic, '-X', 'acks=1'], { input });
-    }
+    for (const input of ['first\n', 'second\n']) await produce(bootstrap, topic, input, { settings: ['acks=1'] });
     flip(batchesIn(join(cluster.data, `broker-${leader}`, `${topic}-0`))[0]!, 70, 1);
     await until('the scrubber to find the corruption', withinMs, () =>
       Buffer.concat(cluster.errors).includes('found corrupt range'),

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { batchesIn, flip, HEADER_BYTES } from '../harness/bit-rot/segment-bytes.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
-import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
+import { produce } from '../harness/clients/kcat.ts';
+import { createTopic, milenaJson, runMilena, type Cluster } from '../harness/cluster.ts';
 import { RecordingKafkaClient } from '../harness/differential/kafka-protocol/recording-kafka-client.ts';
 import { expect, run as runTool, until } from '../harness/process.ts';
 
@@ -26,8 +27,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   try {
     const id = cluster.ids('broker')[0]!;
     await fill(cluster);
-    cluster.signal('broker', id, 'SIGTERM');
-    await cluster.exited('broker', id, 30_000);
+    await cluster.terminate('broker', id, 30_000);
     const directory = join(cluster.data, `broker-${id}`);
     for (const topic of TOPICS) flip(batchesIn(join(directory, `${topic}-0`))[0]!, HEADER_BYTES + 6, 1);
     // With these caches, the coordinators would not read the start of their logs.
@@ -50,7 +50,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
 
 function admin(cluster: Cluster, ...args: string[]) {
   const gateway = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
-  return runTool(process.execPath, [milena, ...args, '--admin-server', gateway], { anyExit: true });
+  return runMilena([...args, '--admin-server', gateway], { anyExit: true });
 }
 
 async function request<Api extends string>(cluster: Cluster, api: Api, version: number, body: object) {
@@ -62,14 +62,11 @@ async function request<Api extends string>(cluster: Cluster, api: Api, version: 
   }
 }
 
-const produce = (cluster: Cluster, value: string, ...settings: string[]) =>
-  runTool('kcat', ['-b', cluster.bootstrap, '-P', '-t', 'orders', ...settings], { input: `${value}\n` });
-
 /** Writes at least two records for each key of the internal topics, so that the first one is overwritten. */
 async function fill(cluster: Cluster) {
-  await milenaJson('topic', 'create', 'orders', '--partitions=1', '-b', cluster.bootstrap);
-  await produce(cluster, 'lost');
-  await produce(cluster, 'before', '-X', 'transactional.id=shop');
+  await createTopic(cluster.bootstrap, 'orders', { partitions: 1 });
+  await produce(cluster.bootstrap, 'orders', 'lost\n');
+  await produce(cluster.bootstrap, 'orders', 'before\n', { settings: ['transactional.id=shop'] });
   for (const offset of [0, 1]) {
     await milenaJson('group', 'reset-offsets', 'billing', 'orders', '--to', `${offset}`, '-b', cluster.bootstrap);
     const Topics = [{ Topic: 'orders', Partitions: [{ Partition: 0, StartOffset: offset }] }];
@@ -101,7 +98,7 @@ async function expectService(cluster: Cluster) {
       return described[0]?.offsets[0]?.committed === 1;
     });
   }
-  await produce(cluster, 'after', '-X', 'transactional.id=shop');
+  await produce(cluster.bootstrap, 'orders', 'after\n', { settings: ['transactional.id=shop'] });
   await until('the intact records to be readable', 30_000, async () => {
     const { stdout } = await runTool('kcat', ['-b', cluster.bootstrap, '-C', '-t', 'orders', '-e', '-q']);
     return stdout === 'before\nafter\n';

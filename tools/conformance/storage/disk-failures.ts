@@ -8,9 +8,8 @@ import { metadataOf, readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { disksAgree } from '../harness/clients/metadata-on-disks.ts';
 import { startWriters } from '../harness/clients/metadata-writers.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { expect, until } from '../harness/process.ts';
-import { fetchFrom } from '../harness/secured/client-security.ts';
 
 export const title =
   'on a full disk or a failed fsync a process exits naming path and error code, and no acknowledged write is lost';
@@ -124,13 +123,6 @@ const cells: Cell[] = [
   },
 ];
 
-async function isReady(cluster: Cluster, { role, id }: Node) {
-  const monitor = cluster.monitor(role, id);
-  return (
-    (await fetchFrom(monitor, '/readyz', { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200
-  );
-}
-
 /** Waits until new writes of every kind are acknowledged, and returns the ms that took. */
 async function goesOn(load: EveryLoad) {
   const started = performance.now();
@@ -193,7 +185,7 @@ async function endsByItsDisk(
 async function comesBack(cluster: Cluster, node: Node) {
   const started = performance.now();
   cluster.restart(node.role, node.id);
-  await until(`${node.role} ${node.id} to be ready`, comesBackWithinMs, () => isReady(cluster, node));
+  await cluster.isReady(node.role, node.id, comesBackWithinMs);
   if (node.role === 'broker') await cluster.inEveryIsr(topic, node.id, comesBackWithinMs);
   return performance.now() - started;
 }
@@ -260,10 +252,11 @@ async function replicasAgree(cluster: Cluster) {
 
 /** Topics made, changed and deleted by two kinds of clients, and records that are synced before they are acknowledged. */
 async function startEveryLoad(cluster: Cluster) {
-  const address = ['--bootstrap-server', cluster.bootstrap];
-  const counts = ['--partitions', `${partitions}`, '--replication-factor', '3'];
-  const configs = ['--config', 'flush.messages=1', '--config', 'min.insync.replicas=2'];
-  await milenaJson('topic', 'create', topic, ...counts, ...configs, ...address);
+  await createTopic(cluster.bootstrap, topic, {
+    partitions,
+    replicas: 3,
+    configs: ['flush.messages=1', 'min.insync.replicas=2'],
+  });
   const gateway = cluster.ids('gateway')[0]!;
   const writers = startWriters({ bootstrap: cluster.bootstrap, gateway: cluster.listener('gateway', gateway, 'HTTP') });
   const records = await startLoad({

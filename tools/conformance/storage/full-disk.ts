@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../harness/case-context.ts';
 import { readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad, type Load } from '../harness/clients/load.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { expect, run as execute, spread, until } from '../harness/process.ts';
 import { mountSmallDisk } from '../harness/small-disk.ts';
@@ -79,7 +79,7 @@ async function othersGoOn(cluster: Cluster, group: string) {
     .flat()[0]!
     .offsets.reduce((sum, each) => sum + Math.max(0, Number(each.committed ?? 0)), 0);
   expect(committed >= 100, `${committed} of 100 records read are committed`);
-  await milenaJson('topic', 'create', `made-by-${group}`, ...at);
+  await createTopic(cluster.bootstrap, `made-by-${group}`);
   await milenaJson('topic', 'delete', `made-by-${group}`, ...at);
 }
 
@@ -91,8 +91,7 @@ export async function run(note: Note) {
     cluster = await startCombinedNodes({ count: 1, set: { 'log.dirs': disk.directory } });
     const others = join(disk.directory, 'written-by-others');
     writeFileSync(others, Buffer.alloc(otherFileBytes));
-    const at = ['--bootstrap-server', cluster.bootstrap];
-    await milenaJson('topic', 'create', topic, '--partitions', `${partitions}`, ...at);
+    await createTopic(cluster.bootstrap, topic, { partitions });
     const from = { bootstrap: cluster.bootstrap, topic, partitions, directory: cluster.data };
     load = await startLoad({ ...from, rate: 200, keyBytes: 10_000 });
     await until('a first record', 15_000, () => countOf(load!) > 0);
@@ -102,8 +101,7 @@ export async function run(note: Note) {
     note(`room made by others: written again after ${await writesAgain(load, () => rmSync(others))} ms`);
     await untilFull(cluster, load);
     note(`reads while the disk filled up twice: ${spread(await reader.stop())}`);
-    await cluster.kill9('broker', 1);
-    cluster.restart('broker', 1);
+    await cluster.killAndRestart('broker', 1);
     await cluster.seesBrokers(1, 60_000);
     await othersGoOn(cluster, 'after-a-kill');
     note(`a larger disk: written again after ${await writesAgain(load, () => disk.resize(512))} ms`);

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { FailingDisk } from '../harness/clients/failing-disk.ts';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
-import { metadataOf, readAll, type KcatPartition } from '../harness/clients/kcat.ts';
+import { partitionsOf, readAll, type KcatPartition } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, until } from '../harness/process.ts';
 
 export const title =
@@ -68,8 +68,7 @@ async function moves(cluster: Cluster) {
   const executed = await tool('--execute', '--replica-alter-log-dirs-throttle', '20000');
   expect(executed.includes('Successfully started moving log directory'), `execute printed:\n${executed}`);
   const victim = ids[0]!;
-  await cluster.kill9('broker', victim);
-  cluster.restart('broker', victim);
+  await cluster.killAndRestart('broker', victim);
   await cluster.isReady('broker', victim, boundMs);
   await until('the replicas to be where they are to be', boundMs, async () => {
     const verified = await tool('--verify');
@@ -90,8 +89,7 @@ async function fails(cluster: Cluster, disk: FailingDisk) {
   const isLedElsewhere = ({ partition, leader, isrs }: KcatPartition) =>
     !inIt.includes(partition) || (leader >= 0 && leader !== id && isrs.every((replica) => replica.id !== id));
   await until(`others to lead what was in ${failing}`, boundMs, async () => {
-    const { topics } = await metadataOf(cluster.bootstrap, topic);
-    return topics[0]!.partitions.every(isLedElsewhere);
+    return (await partitionsOf(cluster.bootstrap, topic)).every(isLedElsewhere);
   });
   const after = (await describe(cluster)).get(id)!;
   expect(
@@ -104,8 +102,7 @@ async function fails(cluster: Cluster, disk: FailingDisk) {
   const own = brokers.find((broker) => broker.id === id)!;
   expect(own.disk === 'failed', `milena broker list says ${JSON.stringify(own)}`);
   disk.heal();
-  await cluster.kill9('broker', id);
-  cluster.restart('broker', id);
+  await cluster.killAndRestart('broker', id);
   await cluster.inEveryIsr(topic, id, boundMs);
   return inIt.length;
 }
@@ -116,10 +113,11 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   let load;
   try {
     await addDirectories(cluster);
-    const address = ['--bootstrap-server', cluster.bootstrap];
-    const counts = ['--partitions', `${partitions}`, '--replication-factor', '3'];
-    const configs = ['--config', 'flush.messages=1', '--config', 'min.insync.replicas=2'];
-    await milenaJson('topic', 'create', topic, ...counts, ...configs, ...address);
+    await createTopic(cluster.bootstrap, topic, {
+      partitions,
+      replicas: 3,
+      configs: ['flush.messages=1', 'min.insync.replicas=2'],
+    });
     load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 200, directory: cluster.data });
     for (const [id, directories] of await describe(cluster)) {
       const spread = [...directories.values()].map((directory) => directory.partitions.length);

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import { checkPartitionDirectory } from '../harness/clients/check-partition-directory.ts';
 import { metadataOf, produceLines } from '../harness/clients/kcat.ts';
 import { expect } from '../harness/process.ts';
@@ -22,8 +22,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     set: ['log.segment.bytes=1048576', 'log.index.interval.bytes=4096'],
   });
   try {
-    const address = ['--bootstrap-server', cluster.bootstrap];
-    await milenaJson('topic', 'create', topic, '--partitions', '1', '--replication-factor', '1', ...address);
+    await createTopic(cluster.bootstrap, topic, { partitions: 1, replicas: 1 });
     const write = (stdin: Writable) => {
       for (let index = 0; index < records; index += 1) stdin.write(`${`${index}`.padEnd(200, '.')}\n`);
       stdin.end();
@@ -38,8 +37,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
         cluster.restart('broker', 1);
         await cluster.inEveryIsr(topic, 1, 30_000);
         await metadataOf(cluster.bootstrap, topic);
-        cluster.signal('broker', 1, 'SIGTERM');
-        await cluster.exited('broker', 1, 10_000);
+        await cluster.terminate('broker', 1, 10_000);
       }
       const { count, segments } = await checkPartitionDirectory(directory);
       expect(count === records, `${signal}: dump-log sees ${count} of ${records} records`);

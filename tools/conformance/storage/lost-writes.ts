@@ -2,8 +2,8 @@ import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { partitionsOf, produceLines, readAll } from '../harness/clients/kcat.ts';
+import { createTopic, milenaJson, type Cluster } from '../harness/cluster.ts';
 import { expect, until } from '../harness/process.ts';
 import { readProperties, writeProperties } from '../harness/properties.ts';
 import { mountXfsVolume } from '../harness/xfs-volume.ts';
@@ -37,8 +37,7 @@ class Fixture {
 
   async moveToVolume() {
     await this.stop(1);
-    const { argv } = this.cluster.process('broker', 1);
-    const config = argv[argv.indexOf('--config') + 1]!;
+    const config = this.cluster.configFile('broker', 1);
     const properties = readProperties(config);
     cpSync(properties['log.dirs']!, this.logDir, { recursive: true });
     writeProperties(config, { ...properties, 'log.dirs': this.logDir });
@@ -58,16 +57,18 @@ class Fixture {
 
   /** Creates a topic of one partition with three replicas in sync, of which two must acknowledge. */
   async createTopic(topic: string, ...configs: string[]) {
-    const settings = ['min.insync.replicas=2', ...configs].flatMap((config) => ['--config', config]);
-    const shape = ['--partitions', '1', '--replication-factor', '3'];
-    await milenaJson('topic', 'create', topic, ...shape, ...settings, '--bootstrap-server', this.cluster.bootstrap);
+    await createTopic(this.cluster.bootstrap, topic, {
+      partitions: 1,
+      replicas: 3,
+      configs: ['min.insync.replicas=2', ...configs],
+    });
     await this.untilIsr(topic, [1, 2, 3]);
   }
 
   async partition(topic: string) {
     const running = this.cluster.ids('broker').filter((id) => this.cluster.isAlive('broker', id));
     const bootstrap = running.map((id) => this.cluster.listener('broker', id, 'PLAINTEXT')).join(',');
-    return (await metadataOf(bootstrap, topic)).topics[0]!.partitions[0]!;
+    return (await partitionsOf(bootstrap, topic))[0]!;
   }
 
   untilIsr(topic: string, ids: number[]) {

@@ -2,7 +2,7 @@ import { readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines, readAll, type KcatMetadata } from '../harness/clients/kcat.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { capture, expect, run as runProgram, until } from '../harness/process.ts';
 import {
   bytesReadFromDisk,
@@ -30,7 +30,7 @@ const stalledBytesPerSecond = 64;
 const slowBytesPerSecond = 10e6;
 const boundMs = 30_000;
 
-function produce(bootstrap: string, topic: string, from: number, upTo: number) {
+function produceRange(bootstrap: string, topic: string, from: number, upTo: number) {
   const lines = Array.from({ length: upTo - from }, (_, index) => `${valueOf(from + index)}\n`).join('');
   return produceLines(bootstrap, topic, lines, { batchRecords: 16, timeoutMs: boundMs });
 }
@@ -54,26 +54,23 @@ async function pendingReads(cluster: Cluster, id: number) {
 
 /** Fills the topics while the follower is down. Returns a time between the two halves of `searched`. */
 async function prepare(cluster: Cluster, { follower, bootstrap }: { follower: number; bootstrap: string }) {
+  const configs = ['segment.bytes=4194304', 'min.insync.replicas=1'];
   const create = (topic: string, replicas: number) =>
-    milenaJson(
-      ...['topic', 'create', topic, '--partitions', '1', '--replication-factor', `${replicas}`],
-      ...['--config', 'segment.bytes=4194304', '--config', 'min.insync.replicas=1', '--bootstrap-server', bootstrap],
-    );
+    createTopic(bootstrap, topic, { partitions: 1, replicas, configs });
   await create('replicated', 2);
-  cluster.signal('broker', follower, 'SIGTERM');
-  await cluster.exited('broker', follower, boundMs);
+  await cluster.terminate('broker', follower, boundMs);
   await until('the follower to leave', boundMs, async () => {
     const { stdout } = await runProgram('kcat', ['-b', bootstrap, '-L', '-J']);
     const { brokers }: KcatMetadata = JSON.parse(stdout);
     return brokers.length === 1;
   });
   for (const topic of ['consumed', 'searched', 'tail']) await create(topic, 1);
-  await produce(bootstrap, 'searched', 0, records / 2);
-  await produce(bootstrap, 'consumed', 0, records);
+  await produceRange(bootstrap, 'searched', 0, records / 2);
+  await produceRange(bootstrap, 'consumed', 0, records);
   const middleMs = Date.now();
-  await produce(bootstrap, 'replicated', 0, records);
-  await produce(bootstrap, 'searched', records / 2, records);
-  await produce(bootstrap, 'tail', 0, 1);
+  await produceRange(bootstrap, 'replicated', 0, records);
+  await produceRange(bootstrap, 'searched', records / 2, records);
+  await produceRange(bootstrap, 'tail', 0, 1);
   return middleMs;
 }
 
@@ -106,7 +103,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     readers.catch(() => undefined);
     await until('all readers to wait for the disk', boundMs, async () => (await pendingReads(cluster, leader)) >= 3);
     const began = performance.now();
-    await produce(bootstrap, 'tail', 1, 100);
+    await produceRange(bootstrap, 'tail', 1, 100);
     const tail = await runProgram('kcat', ['-b', bootstrap, '-C', '-t', 'tail', '-o', '99', '-c', '1']);
     expect(tail.stdout.trim() === valueOf(99), 'the consumer at the tail received another record');
     note(`while reads stalled, kcat wrote and read the tail in ${Math.round(performance.now() - began)} ms`);

@@ -1,10 +1,11 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { FailingDisk } from '../harness/clients/failing-disk.ts';
-import { metadataOf, readAll } from '../harness/clients/kcat.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
-import { expect, median, run as runProgram, until } from '../harness/process.ts';
+import { partitionsOf, produce, readAll } from '../harness/clients/kcat.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
+import { expect, median, until } from '../harness/process.ts';
+import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title =
   'stalled syncs in one log directory do not delay another, and a broker whose writes stall loses its leaderships';
@@ -27,22 +28,26 @@ async function addDirectory(cluster: Cluster, id: number, directory: string) {
   const file = join(cluster.data, `broker-${id}.properties`);
   const without = readFileSync(file, 'utf8').replace(/^log\.dirs=.*$/m, '');
   writeFileSync(file, `${without}\nlog.dirs=${join(cluster.data, `broker-${id}`)},${directory}\n`);
-  cluster.signal('broker', id, 'SIGTERM');
-  await cluster.exited('broker', id, boundMs);
+  await cluster.terminate('broker', id, boundMs);
   cluster.restart('broker', id);
   await cluster.isReady('broker', id, boundMs);
 }
 
 /** Produces `count` records with different keys and acks=all; resolves when all are acknowledged. */
-function produce(cluster: Cluster, count: number, ...options: string[]) {
+function produceKeys(cluster: Cluster, count: number, ...options: string[]) {
   const lines = Array.from({ length: count }, (_, index) => `${index}:value\n`).join('');
-  const args = ['-b', cluster.bootstrap, '-P', '-t', topic, '-K', ':', '-X', 'enable.idempotence=true', ...options];
-  return runProgram('kcat', args, { input: lines, timeoutMs: boundMs * 2 });
+  const flags = ['-K', ':', ...options];
+  return produce(cluster.bootstrap, topic, lines, {
+    settings: ['enable.idempotence=true'],
+    flags,
+    timeoutMs: boundMs * 2,
+  });
 }
 
 async function ledBy(cluster: Cluster, id: number) {
-  const { topics } = await metadataOf(cluster.bootstrap, topic);
-  return topics[0]!.partitions.filter(({ leader }) => leader === id).map(({ partition }) => partition);
+  return (await partitionsOf(cluster.bootstrap, topic))
+    .filter(({ leader }) => leader === id)
+    .map(({ partition }) => partition);
 }
 
 /** `slow` is the log directory of broker `id` whose disk stalls. */
@@ -60,7 +65,7 @@ async function stallSyncs({ cluster, disk, id, slow, note }: Setting) {
   const healthy = led.find((partition) => !readdirSync(slow).includes(`${topic}-${partition}`));
   expect(healthy !== undefined, `broker ${id} leads no partition in its first log directory`);
   disk.fail('hang', `${slow}/`);
-  const stalled = produce(cluster, 400);
+  const stalled = produceKeys(cluster, 400);
   stalled.catch(() => undefined);
   await until('syncs to stall', boundMs, async () => disk.calls().length >= 4);
   const latencies = [];
@@ -68,7 +73,7 @@ async function stallSyncs({ cluster, disk, id, slow, note }: Setting) {
     const began = performance.now();
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise((resolve) => (timer = setTimeout(resolve, stalledMs, 'late')));
-    const outcome = await Promise.race([produce(cluster, 1, '-p', `${healthy}`), late]);
+    const outcome = await Promise.race([produceKeys(cluster, 1, '-p', `${healthy}`), late]);
     clearTimeout(timer);
     expect(outcome !== 'late', `a record for the healthy directory waited for ${disk.calls().length} stalled syncs`);
     latencies.push(performance.now() - began);
@@ -86,14 +91,13 @@ async function stallSyncs({ cluster, disk, id, slow, note }: Setting) {
 /** Returns the number of records that it produced. */
 async function stallWrites({ cluster, disk, id, slow, note }: Setting) {
   disk.fail('halt', `${slow}/`);
-  const stalled = produce(cluster, 400);
+  const stalled = produceKeys(cluster, 400);
   stalled.catch(() => undefined);
   await until('a write to stall', boundMs, async () => disk.calls().length > 0);
   const began = performance.now();
   const address = cluster.bootstrap.split(',')[1]!;
   await until('the other brokers to lead all partitions', boundMs, async () => {
-    const { topics } = await metadataOf(address, topic);
-    return topics[0]!.partitions.every(({ leader }) => leader >= 0 && leader !== id);
+    return (await partitionsOf(address, topic)).every(({ leader }) => leader >= 0 && leader !== id);
   });
   const replacedMs = Math.round(performance.now() - began);
   note(`broker ${id} lost its leaderships ${replacedMs} ms after a write stalled`);
@@ -107,15 +111,17 @@ async function stallWrites({ cluster, disk, id, slow, note }: Setting) {
 export async function run(note: Note, { startCluster }: CaseContext) {
   const disk = new FailingDisk();
   // The broker isolates devices from each other, so the second directory must be on another file system.
-  const slow = mkdtempSync('/dev/shm/milena-conformance-');
+  const slow = temporaryDirectory('milena-conformance', '/dev/shm');
   const cluster = await startCluster({ controllers: 1, brokers: 3, env: disk.environment });
   try {
     const id = cluster.ids('broker')[0]!;
     await addDirectory(cluster, id, slow);
-    const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
-    const configs = ['--config', 'flush.messages=1', '--config', 'min.insync.replicas=2'];
-    await milenaJson('topic', 'create', topic, ...shape, ...configs, '--bootstrap-server', cluster.bootstrap);
-    await produce(cluster, 400);
+    await createTopic(cluster.bootstrap, topic, {
+      partitions,
+      replicas: 3,
+      configs: ['flush.messages=1', 'min.insync.replicas=2'],
+    });
+    await produceKeys(cluster, 400);
     const setting = { cluster, disk, id, slow, note };
     const produced = 400 + (await stallSyncs(setting)) + (await stallWrites(setting));
     const { length } = await readAll(cluster.bootstrap, topic);
@@ -123,6 +129,5 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   } finally {
     disk.remove();
     await cluster.stop();
-    rmSync(slow, { recursive: true, force: true });
   }
 }

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
-import { milena, milenaJson, type Cluster } from '../harness/cluster.ts';
-import { expect, run as runCommand, until } from '../harness/process.ts';
+import { createTopic, milenaJson, runMilena, type Cluster } from '../harness/cluster.ts';
+import { expect, until } from '../harness/process.ts';
 import { fetchFrom } from '../harness/secured/client-security.ts';
 
 export const title = 'stray directories show in health and metrics, and deleting them never touches a live replica';
@@ -18,7 +18,7 @@ const WAIT_MS = 60_000;
 const RECORDS = 1_000;
 const LINK = `live-0.${'a'.repeat(32)}-stray`;
 
-const cli = (...args: string[]) => runCommand(process.execPath, [milena, ...args], { anyExit: true });
+const cli = (...args: string[]) => runMilena(args, { anyExit: true });
 
 /** Waits until the health report has exactly these findings, and returns them. */
 function untilFindings(gateway: string[], codes: readonly string[]) {
@@ -33,11 +33,10 @@ function untilFindings(gateway: string[], codes: readonly string[]) {
 /** Leaves broker 1 with a stray of the topic `gone`, and with a symbolic link to a live replica that looks like one. */
 async function makeStrays(cluster: Cluster, logDirectory: string) {
   for (const topic of ['gone', 'live']) {
-    await milenaJson('topic', 'create', topic, '--partitions=1', '--replication-factor=2', '-b', cluster.bootstrap);
+    await createTopic(cluster.bootstrap, topic, { partitions: 1, replicas: 2 });
     await produceLines(cluster.bootstrap, topic, `${'x'.repeat(99)}\n`.repeat(RECORDS));
   }
-  cluster.signal('broker', 1, 'SIGTERM');
-  await cluster.exited('broker', 1, WAIT_MS);
+  await cluster.terminate('broker', 1, WAIT_MS);
   await milenaJson('topic', 'delete', 'gone', '-b', cluster.bootstrap);
   symlinkSync('live-0', join(logDirectory, LINK));
   cluster.restart('broker', 1);

@@ -1,7 +1,7 @@
-import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
+import { random } from '../harness/case-random.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
 import type { Cluster } from '../harness/cluster.ts';
@@ -37,12 +37,12 @@ const DEFAULT_INTERVALS = ['remote.log.manager.task.interval.ms=30000', 'remote.
  * PUTs of segments, so the second of those also fails, after its last byte.
  */
 function injectFaults(proxy: S3Proxy) {
-  const random = seededRandom(1);
+  const { below } = seededRandom(1);
   const injected: string[] = [];
   let segmentPuts = 0;
   proxy.fault = ({ operation, path }) => {
     const isForced = operation === 'put' && /\.log(\?|$)/.test(path) && ++segmentPuts === 2;
-    if (!isForced && random.below(100) >= FAILING_PERCENT) return undefined;
+    if (!isForced && below(100) >= FAILING_PERCENT) return undefined;
     const fault = isForced ? 'throttled' : FAULTS[injected.length % FAULTS.length];
     injected.push(`${operation} ${fault}`);
     return fault;
@@ -52,7 +52,7 @@ function injectFaults(proxy: S3Proxy) {
 
 /** The lines for `SEGMENTS` closed segments, at a steady rate. */
 async function* pacedLines() {
-  const line = () => `${randomBytes(RECORD_BYTES / 2).toString('hex')}\n`;
+  const line = () => `${random.bytes(RECORD_BYTES / 2).toString('hex')}\n`;
   const mebibyte = Buffer.from(Array.from({ length: MIB / RECORD_BYTES }, line).join(''));
   const startMs = performance.now();
   for (let sent = 0; sent <= SEGMENTS * SEGMENT_MIB; sent += 1) {

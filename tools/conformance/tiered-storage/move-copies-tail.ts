@@ -2,7 +2,7 @@ import { globSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { gatewayCaller } from '../harness/admin-api-page/run-section.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { metadataOf } from '../harness/clients/kcat.ts';
+import { partitionsOf } from '../harness/clients/kcat.ts';
 import { startLineProducer } from '../harness/clients/line-producer.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import { python } from '../harness/prerequisites.ts';
@@ -31,8 +31,7 @@ async function transact(writer: ReturnType<typeof startLineProducer>, number: nu
 }
 
 async function partitionOf(cluster: Cluster) {
-  const { topics } = await metadataOf(cluster.bootstrap, topic);
-  const { leader, replicas } = topics[0]!.partitions[0]!;
+  const { leader, replicas } = (await partitionsOf(cluster.bootstrap, topic))[0]!;
   return { leader, replicas: replicas.map(({ id }) => id) };
 }
 

@@ -145,11 +145,11 @@ async function readLocalWhileStoreHangs({ bootstrap }: Cluster, { proxy }: S3Sto
   let hung = 0;
   proxy.fault = ({ operation, path }) => ((hung += operation === 'get' && path.includes('.log') ? 1 : 0), 'hang');
   const consume = ['-G', 'both', '-X', 'auto.offset.reset=earliest', '-q', '-c', '100', '-f', '%t\n', topic, 'local'];
-  const produce = async () => {
+  const produceDuringDownload = async () => {
     await until('a download that hangs', 30_000, () => hung > 0);
     await produceLines(bootstrap, 'local', 'record\n'.repeat(100));
   };
-  const [topics] = await Promise.all([kcat(bootstrap, ...consume), produce()]);
+  const [topics] = await Promise.all([kcat(bootstrap, ...consume), produceDuringDownload()]);
   deepStrictEqual(topics, Array<string>(100).fill('local'));
   proxy.heal();
 }

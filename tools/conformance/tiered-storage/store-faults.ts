@@ -47,8 +47,7 @@ async function writeDuringFault(cluster: Cluster, proxy: S3Proxy, { fault, from 
 async function restartDuringOutage(cluster: Cluster, proxy: S3Proxy, end: number) {
   proxy.fault = 'reset';
   for (const id of cluster.ids('broker')) {
-    await cluster.kill9('broker', id);
-    cluster.restart('broker', id);
+    await cluster.killAndRestart('broker', id);
     await cluster.inEveryIsr(topic, id, 60_000);
   }
   await appendNumbered(cluster, topic, { from: end, count: RECORDS_PER_FAULT });

@@ -1,5 +1,5 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import type { Span } from '../harness/tracing/jaeger.ts';
 import { expectTrace, outline, withTracedCluster, type TraceExpectations } from '../harness/tracing/traced-cluster.ts';
 
@@ -69,10 +69,9 @@ export const run = (note: Note, { startCluster }: CaseContext) =>
       const all = (spans: readonly Span[]) => ({ ...committedAndApplied(spans), ...expectations(spans) });
       note(`\n${outline(await expectTrace(jaeger, { role, operation, tags }, all))}`);
     }
-    const shape = (replicas: number) => ['--partitions', '3', '--replication-factor', `${replicas}`];
-    await milenaJson('topic', 'create', topic, ...shape(3), '--bootstrap-server', cluster.bootstrap);
+    await createTopic(cluster.bootstrap, topic, { partitions: 3, replicas: 3 });
     // One partition of this topic is offline while broker 3 is down.
-    await milenaJson('topic', 'create', 'unreplicated', ...shape(1), '--bootstrap-server', cluster.bootstrap);
+    await createTopic(cluster.bootstrap, 'unreplicated', { partitions: 3, replicas: 1 });
 
     await cluster.kill9('broker', 3);
     await check(controller, 'broker failure', ofBroker3, failure);

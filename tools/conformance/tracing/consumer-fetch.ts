@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
 import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
 
@@ -19,17 +19,7 @@ const options = { controllers: 1, brokers: 1, set: ['tracing.consumer.fetch.enab
 export const run = (note: Note, { startCluster }: CaseContext) =>
   withTracedCluster({ startCluster, ...options }, async ({ cluster, jaeger }) => {
     const { bootstrap } = cluster;
-    await milenaJson(
-      'topic',
-      'create',
-      topic,
-      '--partitions',
-      '1',
-      '--replication-factor',
-      '1',
-      '--bootstrap-server',
-      bootstrap,
-    );
+    await createTopic(bootstrap, topic, { partitions: 1, replicas: 1 });
     const consume = (...args: string[]) =>
       runCommand('kcat', ['-b', bootstrap, '-C', '-t', topic, '-o', 'beginning', ...args], { timeoutMs: 60_000 });
     await consume('-e'); // an empty fetch

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startMember, type GroupMember } from '../harness/clients/group-member.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
 import type { Jaeger } from '../harness/tracing/jaeger.ts';
 import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
@@ -58,7 +58,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   await withTracedCluster(
     { startCluster, controllers: 1, brokers: 1, set },
     async ({ cluster: { bootstrap }, jaeger }) => {
-      await milenaJson('topic', 'create', topic, '--partitions', '4', '--bootstrap-server', bootstrap);
+      await createTopic(bootstrap, topic, { partitions: 4 });
       const members: GroupMember[] = [];
       async function growGroup(protocol: keyof typeof protocols) {
         let spans;

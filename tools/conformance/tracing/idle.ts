@@ -3,7 +3,7 @@ import { withBrowser } from '../harness/browser.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { startMember } from '../harness/clients/group-member.ts';
 import { startKazoo } from '../harness/clients/kazoo.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { consoleUrl } from '../harness/console/admin-calls.ts';
 import { expect, until } from '../harness/process.ts';
 import type { Jaeger } from '../harness/tracing/jaeger.ts';
@@ -61,8 +61,7 @@ export const run = (note: Note, { rounds }: CaseContext) =>
     { gateways: 1, shims: 1, registries: 1, set: ['group.initial.rebalance.delay.ms=0'] },
     async ({ cluster, jaeger }) => {
       const { bootstrap } = cluster;
-      const shape = ['--partitions', '1', '--replication-factor', '3'];
-      await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
+      await createTopic(bootstrap, topic, { partitions: 1, replicas: 3 });
       const session = await startKazoo(cluster.listener('zookeeper', cluster.ids('zookeeper')[0]!, 'ZOOKEEPER'));
       const member = startMember('kcat', { bootstrap, topic, group: 'idle' });
       try {

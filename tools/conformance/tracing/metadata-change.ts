@@ -1,5 +1,5 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
 import type { Span, Jaeger } from '../harness/tracing/jaeger.ts';
 import { hasRaftFetch } from '../harness/tracing/raft-fetch.ts';
@@ -12,12 +12,12 @@ export const tier = 'rotation';
 export const timeoutMs = 180_000;
 
 /** Creates a topic, and returns a trace other than `earlier` in which all of `nodes` fetch and apply a topic. */
-async function createTopic(
+async function traceTopicCreation(
   { cluster, jaeger, nodes }: TracedCluster & { nodes: string[] },
   topic: string,
   earlier: readonly Span[] = [],
 ) {
-  await milenaJson('topic', 'create', topic, '--partitions', '1', '--bootstrap-server', cluster.bootstrap);
+  await createTopic(cluster.bootstrap, topic, { partitions: 1 });
   return expectTrace(jaeger, { role: 'broker', operation: 'kafka CreateTopics' }, (spans) => ({
     'a new trace': spans[0]!.traceId !== earlier[0]?.traceId,
     'the request as the first span': spans[0]!.operation === 'kafka CreateTopics',
@@ -45,7 +45,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
       ...cluster.ids('gateway').map((id) => `gateway-${id}`),
       ...cluster.ids('zookeeper').map((id) => `shim-${id}`),
     ];
-    const spans = await createTopic({ cluster, jaeger, nodes }, 'first');
+    const spans = await traceTopicCreation({ cluster, jaeger, nodes }, 'first');
     note(`CreateTopics:\n${outline(spans)}`);
     await checkArrows(jaeger, nodes, `controller-${active}`);
 
@@ -55,7 +55,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     cluster.restart('controller', restarted);
     await cluster.isReady('controller', restarted, 60_000);
     // A node exports its spans in order, so any spans of the replay arrive before those of a later change.
-    await createTopic({ cluster, jaeger, nodes: [`controller-${restarted}`] }, 'second', spans);
+    await traceTopicCreation({ cluster, jaeger, nodes: [`controller-${restarted}`] }, 'second', spans);
     const after = await jaeger.trace(spans[0]!.traceId);
     expect(
       after.every(({ startMs }) => startMs < killedAtMs),

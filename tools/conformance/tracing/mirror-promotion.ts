@@ -1,7 +1,7 @@
 import type { ProcessRole } from '@milena/model';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milena, startCluster as startPlaintextCluster } from '../harness/cluster.ts';
-import { run as runCommand, until } from '../harness/process.ts';
+import { runMilena, startCluster as startPlaintextCluster } from '../harness/cluster.ts';
+import { until } from '../harness/process.ts';
 import { administer } from '../harness/tiered-storage/restore.ts';
 import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
 
@@ -24,8 +24,7 @@ const STEPS = [
 export async function run(note: Note, { startCluster }: CaseContext) {
   const source = await startPlaintextCluster({ controllers: 1, brokers: 1 });
   try {
-    const atSource = (args: string[], input?: string) =>
-      runCommand(process.execPath, [milena, ...args, '-b', source.bootstrap], { input });
+    const atSource = (args: string[], input?: string) => runMilena([...args, '-b', source.bootstrap], { input });
     await atSource(['topic', 'create', 'orders']);
     await atSource(['produce', 'orders'], 'a\nb\n');
     await atSource(['consume', 'orders', '--group', 'billing', '-o', 'start', '-e']);

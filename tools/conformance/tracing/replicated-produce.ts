@@ -1,6 +1,6 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
 import type { Span } from '../harness/tracing/jaeger.ts';
 import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
@@ -45,8 +45,7 @@ function expectations(spans: readonly Span[], brokers: readonly string[]) {
 
 export const run = (note: Note, { startCluster }: CaseContext) =>
   withTracedCluster({ startCluster, controllers: 1 }, async ({ cluster, jaeger }) => {
-    const at = ['--bootstrap-server', cluster.bootstrap];
-    await milenaJson('topic', 'create', topic, '--partitions', '1', '--replication-factor', '3', ...at);
+    await createTopic(cluster.bootstrap, topic, { partitions: 1, replicas: 3 });
     // The first record waits until the followers have connected.
     for (const line of ['first\n', 'second\n'])
       await produceLines(cluster.bootstrap, topic, (stdin) => stdin.end(line));

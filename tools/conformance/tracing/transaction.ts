@@ -1,6 +1,6 @@
 import kafkajs, { type Producer } from 'kafkajs';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { milenaJson } from '../harness/cluster.ts';
+import { createTopic } from '../harness/cluster.ts';
 import { expectTrace, outline, withTracedCluster, type TracedCluster } from '../harness/tracing/traced-cluster.ts';
 import { kafkajsSecurity } from '../harness/secured/client-security.ts';
 
@@ -58,7 +58,7 @@ function traceOf({ cluster, jaeger }: TracedCluster, outcome: string) {
 export async function run(note: Note, { startCluster }: CaseContext) {
   await withTracedCluster({ startCluster, controllers: 1, set }, async (traced) => {
     const { bootstrap } = traced.cluster;
-    await milenaJson('topic', 'create', topic, '--partitions', '3', '--bootstrap-server', bootstrap);
+    await createTopic(bootstrap, topic, { partitions: 3 });
     const retry = { retries: 30, initialRetryTime: 100, maxRetryTime: 1_000 };
     const kafka = new kafkajs.Kafka({
       ...kafkajsSecurity(),

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../harness/case-context.ts';
-import { milenaJson, startCluster, type Cluster } from '../harness/cluster.ts';
+import { createTopic, startCluster, type Cluster } from '../harness/cluster.ts';
 import { kafkaTool, messageCopier, table } from '../harness/clients/kafka-tools.ts';
 import { metadataOf, produceLines, readAll, type LogRow } from '../harness/clients/kcat.ts';
 import { startPipeline } from '../harness/clients/pipeline.ts';
@@ -70,8 +70,7 @@ async function killInTurn(cluster: Cluster, topic: string, { most, isOver }: { m
   let kills = 0;
   while (kills < most && !isOver()) {
     const victim = brokers[kills % brokers.length]!;
-    await cluster.kill9('broker', victim);
-    cluster.restart('broker', victim);
+    await cluster.killAndRestart('broker', victim);
     await cluster.inEveryIsr(topic, victim, backWithinMs);
     kills += 1;
   }
@@ -115,10 +114,8 @@ export async function run(note: Note, { rounds: requestedRounds }: { rounds?: nu
   const records = requestedRounds === undefined ? recordsPerRound : recordsPerLongRound;
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000'] });
   try {
-    const address = ['--bootstrap-server', cluster.bootstrap];
     for (const topic of ['input', 'output', 'copy']) {
-      const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
-      await milenaJson('topic', 'create', topic, ...shape, ...address);
+      await createTopic(cluster.bootstrap, topic, { partitions, replicas: 3 });
     }
     note(await killsUnderPipelines(cluster, rounds, records));
     note(await javaCopies(cluster, rounds));

@@ -1,6 +1,6 @@
-import type { Writable } from 'node:stream';
 import { kafkaTool } from '../harness/clients/kafka-tools.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { produce } from '../harness/clients/kcat.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { kafka3ClassPath } from '../harness/prerequisites.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { startZookeeperMode, type ZookeeperModeCluster } from '../harness/zookeeper-mode.ts';
@@ -37,7 +37,7 @@ const kafka3Configs = ({ address }: ZookeeperModeCluster, ...args: string[]) =>
   kafka3Tool('kafka.admin.ConfigCommand', '--zookeeper', address, ...args);
 
 /** Produces one record of 50 kB. Returns what kcat printed, after `ok` or `failed`. */
-function produce(cluster: Cluster, { user, topic, password = `${user}-secret`, clientId = 'fast' }: Attempt) {
+function produceAs(cluster: Cluster, { user, topic, password = `${user}-secret`, clientId = 'fast' }: Attempt) {
   const servers = cluster.ids('broker').map((id) => cluster.listener('broker', id, 'SASL_PLAINTEXT'));
   const settings = Object.entries({
     'security.protocol': 'SASL_PLAINTEXT',
@@ -46,16 +46,15 @@ function produce(cluster: Cluster, { user, topic, password = `${user}-secret`, c
     'sasl.password': password,
     'client.id': clientId,
     'message.timeout.ms': 5_000,
-  }).flatMap(([key, value]) => ['-X', `${key}=${value}`]);
-  const input = (stdin: Writable) => stdin.end('x'.repeat(50_000));
-  return runCommand('kcat', ['-b', servers.join(), '-P', '-t', topic, ...settings], { input, timeoutMs: 30_000 }).then(
+  }).map(([key, value]) => `${key}=${value}`);
+  return produce(servers.join(), topic, 'x'.repeat(50_000), { settings, timeoutMs: 30_000 }).then(
     ({ stderr }) => `ok ${stderr}`,
     ({ message }: Error) => `failed ${message}`,
   );
 }
 
 async function checkEnforced(cluster: Cluster, user: string) {
-  const attempt = (options: Partial<Attempt>) => produce(cluster, { user, topic: 'app-events', ...options });
+  const attempt = (options: Partial<Attempt>) => produceAs(cluster, { user, topic: 'app-events', ...options });
   await until(`${user} to produce`, 60_000, async () => (await attempt({})).startsWith('ok'));
   for (const topic of ['app-secret', 'other']) {
     const outcome = await attempt({ topic });
@@ -69,8 +68,7 @@ async function checkEnforced(cluster: Cluster, user: string) {
 
 async function createAlice({ bootstrap }: Cluster) {
   const topics = ['app-events', 'app-secret', 'other'];
-  const options = ['--partitions', '1', '--replication-factor', '2', '--bootstrap-server', bootstrap];
-  for (const topic of topics) await milenaJson('topic', 'create', topic, ...options);
+  for (const topic of topics) await createTopic(bootstrap, topic, { partitions: 1, replicas: 2 });
   const acls = (...args: string[]) => kafkaTool('kafka-acls', bootstrap, '--add', '--operation', 'Write', ...args);
   const configs = (...args: string[]) => kafkaTool('kafka-configs', bootstrap, '--alter', '--add-config', ...args);
   await Promise.all([
@@ -110,7 +108,7 @@ export async function run() {
     for (const user of ['alice', 'bob']) await checkEnforced(cluster, user);
     await kafkaTool('kafka-acls', cluster.bootstrap, '--remove', '--force', '--topic', 'app-events');
     const isDenied = async () =>
-      /authorization failed/i.test(await produce(cluster, { user: 'bob', topic: 'app-events' }));
+      /authorization failed/i.test(await produceAs(cluster, { user: 'bob', topic: 'app-events' }));
     await until('bob to lose his access', 30_000, isDenied);
   } finally {
     await cluster.stop();

@@ -3,7 +3,7 @@ import { kafkaTool } from '../harness/clients/kafka-tools.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
 import { verifyLoad, startLoad } from '../harness/clients/load.ts';
 import { zkCli } from '../harness/clients/zkcli.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { killsUnderLoad } from '../harness/kills-under-load.ts';
 import { expect, until } from '../harness/process.ts';
 import { ZookeeperModeCluster } from '../harness/zookeeper-mode.ts';
@@ -44,8 +44,7 @@ async function checkTopics({ bootstrap, address }: ZookeeperModeCluster) {
 async function checkSleeper(cluster: Cluster) {
   const { bootstrap, data: directory } = cluster;
   const name = 'sleeper';
-  const address = ['--bootstrap-server', bootstrap];
-  await milenaJson('topic', 'create', name, '--partitions', '3', '--replication-factor', '3', ...address);
+  await createTopic(bootstrap, name, { partitions: 3, replicas: 3 });
   const load = await startLoad({ bootstrap, topic: name, partitions: 3, producer: name, directory });
   try {
     const sleeper = await cluster.activeController();

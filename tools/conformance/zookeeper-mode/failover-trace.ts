@@ -2,7 +2,7 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import { runGrpcurl } from '../harness/clients/admin-callers.ts';
 import { descendsFrom, startJaeger, type Span } from '../harness/tracing/jaeger.ts';
 import { expectTrace, exportTo, outline } from '../harness/tracing/traced-cluster.ts';
-import { milenaJson, type Cluster } from '../harness/cluster.ts';
+import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
 
 export const title =
@@ -65,8 +65,7 @@ function expectationsOf(spans: readonly Span[], successor: number, others: numbe
 
 /** Kills the controller, which leads partitions too, and looks for the trace of its successor. */
 async function checkTrace(cluster: Cluster, jaeger: Awaited<ReturnType<typeof startJaeger>>, note: Note) {
-  const at = ['--bootstrap-server', cluster.bootstrap];
-  await milenaJson('topic', 'create', 'led', '--partitions', '6', '--replication-factor', '3', ...at);
+  await createTopic(cluster.bootstrap, 'led', { partitions: 6, replicas: 3 });
   const killed = await cluster.killController();
   const successor = await cluster.activeController();
   const others = cluster.ids('broker').filter((id) => id !== killed && id !== successor);

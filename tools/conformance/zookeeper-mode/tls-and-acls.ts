@@ -3,7 +3,7 @@ import { startApacheZookeeper } from '../harness/apache-zookeeper.ts';
 import type { Note } from '../harness/case-context.ts';
 import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
 import { zkCli } from '../harness/clients/zkcli.ts';
-import { milenaJson, root, type Cluster } from '../harness/cluster.ts';
+import { createTopic, root, type Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
 import { readProperties, reservePort, writeProperties, type Properties } from '../harness/properties.ts';
 import { startZookeeperMode, type ZookeeperModeCluster } from '../harness/zookeeper-mode.ts';
@@ -67,7 +67,7 @@ async function checkUnauthenticated({ address }: ZookeeperModeCluster) {
 /** Starts broker 1 with another `zookeeper.connect`. It must exit with an error that matches `expected`. */
 async function checkRejected(cluster: ZookeeperModeCluster, connect: string, expected: RegExp) {
   const { argv, cwd } = cluster.process('broker', 1);
-  const config = argv[argv.indexOf('--config') + 1]!;
+  const config = cluster.configFile('broker', 1);
   writeProperties(config, { ...readProperties(config), 'zookeeper.connect': connect });
   const { code, stderr } = await runCommand(argv[0]!, argv.slice(1), { cwd, anyExit: true });
   const line = stderr.trim().split('\n').at(-1)!;
@@ -94,16 +94,14 @@ export async function run(note: Note) {
   const cluster = await startZookeeperMode({ startZookeeper: startSecured(securePort), brokers: 2, set });
   try {
     expect((await idsOf(cluster)) === '1001,1002', `the brokers have ids ${await idsOf(cluster)}`);
-    const at = ['--bootstrap-server', cluster.bootstrap];
-    await milenaJson('topic', 'create', 'safe', '--partitions', '2', '--replication-factor', '2', ...at);
+    await createTopic(cluster.bootstrap, 'safe', { partitions: 2, replicas: 2 });
     await produceLines(cluster.bootstrap, 'safe', (stdin) => stdin.end('record\n'.repeat(10)));
     expect((await readAll(cluster.bootstrap, 'safe')).length === 10, 'not all records are there');
     await checkUnauthenticated(cluster);
     await cluster.restartAll('SIGTERM');
     expect((await idsOf(cluster)) === '1001,1002', `after a restart the brokers have ids ${await idsOf(cluster)}`);
     note('ids 1001 and 1002, also after a restart');
-    cluster.signal('broker', 1, 'SIGTERM');
-    await cluster.exited('broker', 1, 20_000);
+    await cluster.terminate('broker', 1, 20_000);
     await checkOtherCluster(cluster, connect);
   } finally {
     await cluster.stop();

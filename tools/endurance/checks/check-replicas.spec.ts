@@ -29,7 +29,7 @@ function findings(topic: string, ...logs: Buffer[][]) {
   const partitions = Object.fromEntries(names.map((name) => [name, { replicas: [0, 1] }]));
   try {
     const cluster = { partitions, withId: (id: number) => brokers[id]! };
-    return checkReplicas(cluster).map(({ message }) => message);
+    return checkReplicas(cluster, TOPICS).map(({ message }) => message);
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -1,7 +1,7 @@
 // The replicas of each partition end up identical. This reads the segment files, with none of Milena's code.
 import { join } from 'node:path';
 import { batchesIn, HEADER_BYTES, localStartOffset } from '../../conformance/harness/bit-rot/segment-bytes.ts';
-import { COMPACTED_TOPIC, TIERED_TOPICS, TOPICS } from '../clients/workload.ts';
+import { COMPACTED_TOPIC, TIERED_TOPICS, type Topics } from '../clients/workload.ts';
 
 type Batches = ReturnType<typeof batchesIn>;
 
@@ -48,7 +48,13 @@ const contentOf = (topic: string, batches: Batches, fromOffset: number) =>
         .filter(({ baseOffset }) => baseOffset >= fromOffset)
         .map(({ baseOffset, bytes }) => ({ offset: baseOffset, bytes }));
 
-function checkPartition(topic: string, partition: string, brokers: Broker[], isTiered: boolean) {
+interface Topic {
+  topic: string;
+  config: Topics[string]['config'];
+  isTiered: boolean;
+}
+
+function checkPartition({ topic, config, isTiered }: Topic, partition: string, brokers: Broker[]) {
   const logs = brokers.map(({ logDirectory }) => batchesIn(join(logDirectory, partition)));
   // Each replica deletes its old segments by itself.
   const startOf = ({ logDirectory }: Broker, at: number) =>
@@ -65,7 +71,7 @@ function checkPartition(topic: string, partition: string, brokers: Broker[], isT
   });
   // Only `retention.bytes` and tiering may move the start of a local log. Records below the log start are not audited.
   const retainedBytes = logs[0]!.reduce((sum, { bytes }) => sum + bytes.length, 0);
-  const wantedBytes = Number(TOPICS[topic]!.config['retention.bytes'] ?? Infinity) / 2;
+  const wantedBytes = Number(config['retention.bytes'] ?? Infinity) / 2;
   if (topic !== COMPACTED_TOPIC && !isTiered && fromOffset > 0 && retainedBytes < wantedBytes)
     problems.push(`${partition} starts at offset ${fromOffset} and has only ${retainedBytes} bytes`);
   return problems.map((message) => ({ message }));
@@ -79,14 +85,15 @@ export interface ReplicaLogs {
 }
 
 /** The brokers must not be writing. */
-export function checkReplicas(cluster: ReplicaLogs) {
-  return Object.entries(TOPICS).flatMap(([topic, { partitions }]) =>
+export function checkReplicas(cluster: ReplicaLogs, topics: Topics) {
+  return Object.entries(topics).flatMap(([topic, { partitions, config }]) =>
     Array.from({ length: partitions }, (_, index) => `${topic}-${index}`).flatMap((partition) => {
       const brokers = cluster.partitions[partition]!.replicas.map((id) => ({
         name: `broker-${id}`,
         logDirectory: cluster.withId(id).logDirectoryOf(id),
       }));
-      return checkPartition(topic, partition, brokers, cluster.store !== undefined && TIERED_TOPICS.includes(topic));
+      const isTiered = cluster.store !== undefined && TIERED_TOPICS.includes(topic);
+      return checkPartition({ topic, config, isTiered }, partition, brokers);
     }),
   );
 }

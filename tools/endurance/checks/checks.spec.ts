@@ -1,5 +1,13 @@
 // Each check passes a correct history, and fails one with the defect that it exists for.
-import { ACKS_1_TOPIC, CLIENTS, COMPACTED_TOPIC, flowsOf, LARGE_TOPIC, ORDERS_TOPIC } from '../clients/workload.ts';
+import {
+  ACKS_1_TOPIC,
+  CLIENTS,
+  COMPACTED_TOPIC,
+  flowsOf,
+  LARGE_TOPIC,
+  ORDERS_TOPIC,
+  TOPICS,
+} from '../clients/workload.ts';
 import { partitionsAtRisk } from '../events/events.ts';
 import { History, type EntryType, type Entry } from '../history.ts';
 import type { Period } from '../run-step.ts';
@@ -12,7 +20,7 @@ import { longestPauses } from './longest-pauses.ts';
 
 const MINUTE = 60_000;
 
-type Draft<Type extends EntryType = EntryType> = {
+type Draft<Type extends EntryType = Exclude<EntryType, 'effect'>> = {
   [Each in Type]: Omit<Entry<Each>, 'client' | 'at'> & { client?: string; at?: number };
 }[Type];
 
@@ -297,6 +305,6 @@ it('notices a member that is stuck while the other one has its partitions', () =
   const history = historyOf([
     { type: 'commit', client: 'classic-java', group: 'app.classic', topic: LARGE_TOPIC, partition: 0, offset: 0 },
   ]);
-  const flows = CLIENTS.filter(({ group }) => group === 'app.classic').flatMap(flowsOf);
+  const flows = CLIENTS.filter(({ group }) => group === 'app.classic').flatMap((client) => flowsOf(client, TOPICS));
   expect(history.behind(flows, 0).filter((flow) => flow.endsWith('consumes'))).toEqual(['classic-librdkafka consumes']);
 });

@@ -9,10 +9,11 @@ import type { Cluster, PartitionReport } from '../cluster/cluster.ts';
 import type { Logs } from '../cluster/node.ts';
 import type { History, Entry } from '../history.ts';
 import { javaClassPath } from '../prerequisites.ts';
+import { createBulkLimit } from './bulk-limit.ts';
 import { callGateway, GATEWAY_FLOW } from './call-gateway.ts';
 import { produceValidated, VALIDATED_FLOW } from './produce-validated.ts';
 import { registerSchemas } from './register-schemas.ts';
-import { CLIENTS, COMMITTING_GROUPS, flowsOf, PAUSE_MS, TOPICS } from './workload.ts';
+import { committingGroups, flowsOf, PAUSE_MS, type Variant } from './workload.ts';
 
 /**
  * Real clients have their own cores. Here they would take the CPU from the nodes just when these need it: after a fault,
@@ -35,11 +36,12 @@ const EXPECTED = /UNSTABLE_OFFSET_COMMIT|retrying .* CONCURRENT_TRANSACTIONS/;
 
 interface Surroundings {
   cluster: Cluster;
+  variant: Variant;
   history: History;
   logs: Logs;
 }
 
-interface Program<Line> extends Omit<Surroundings, 'cluster'> {
+interface Program<Line> extends Pick<Surroundings, 'history' | 'logs'> {
   name: string;
   argv: string[];
   /** Receives each line of JSON that the program writes. */
@@ -64,7 +66,7 @@ function startProgram<Line = Entry>({ name, argv, history, logs, onEntry }: Prog
 }
 
 function writeWorkload(
-  cluster: Cluster,
+  { cluster, variant }: Pick<Surroundings, 'cluster' | 'variant'>,
   name: string,
   clients: readonly { name: string; kind: string; library: string }[],
 ) {
@@ -74,8 +76,8 @@ function writeWorkload(
     ...cluster.operator.credentials,
     bootstrap: cluster.operator.bootstrap,
     zookeeper: shim === undefined ? undefined : `${shim.host.address}:2181`,
-    topics: TOPICS,
-    groups: COMMITTING_GROUPS,
+    topics: variant.topics,
+    groups: committingGroups(variant),
     pauseMs: PAUSE_MS,
     clients,
   };
@@ -87,26 +89,32 @@ function writeWorkload(
  * Starts the observers, which pass the state of the partitions to `cluster` and the committed offsets to `history`. They
  * run on the operator's host, so that no network fault hides the cluster from them.
  */
-export function startObservers({ cluster, history, logs }: Surroundings) {
+export function startObservers({ cluster, variant, history, logs }: Surroundings) {
   const observers = ['partition-observer', 'offset-observer'].map((kind) => ({ name: kind, kind, library: 'java' }));
-  const argv = [...JAVA_CLIENTS, writeWorkload(cluster, 'observers', observers)];
+  const argv = [...JAVA_CLIENTS, writeWorkload({ cluster, variant }, 'observers', observers)];
   const onEntry = (entry: Entry | PartitionReport) =>
     entry.type === 'partitions' ? cluster.observe(entry) : history.add(entry);
   startProgram({ name: 'observers', argv, history, logs, onEntry });
 }
 
 /** Starts all clients for which the cluster has a service. `flows` are those in which they must make progress. */
-export function startClients({ cluster, history, logs }: Surroundings) {
+export function startClients({ cluster, variant, history, logs }: Surroundings) {
   const hasGateway = cluster.withRole('gateway').length > 0;
-  const clients = CLIENTS.filter(({ kind }) => kind !== 'lock' || cluster.withRole('shim').length > 0);
-  const workload = writeWorkload(cluster, 'clients', clients);
+  const clients = variant.clients.filter(({ kind }) => kind !== 'lock' || cluster.withRole('shim').length > 0);
+  const workload = writeWorkload({ cluster, variant }, 'clients', clients);
+  const bulkLimitAfter = createBulkLimit(variant);
+  function onEntry(entry: Entry) {
+    history.add(entry);
+    const limit = bulkLimitAfter(entry);
+    if (limit !== undefined) programs[0]!.stdin.write(`bulk-limit ${limit}\n`);
+  }
   const start = (name: string, command: string[]) =>
     startProgram({
       name,
       argv: onHost(cluster.clientHost, ...command, workload),
       history,
       logs,
-      onEntry: (entry: Entry) => history.add(entry),
+      onEntry,
     });
   const programs = [start('java-clients', JAVA_CLIENTS), start('librdkafka-clients', LIBRDKAFKA_CLIENTS)];
   const stops = hasGateway ? [callGateway(cluster, history), produceValidated(cluster, history)] : [];
@@ -116,7 +124,7 @@ export function startClients({ cluster, history, logs }: Surroundings) {
     programs.forEach(({ stdin }) => stdin.write(`${command}\n`));
   return {
     flows: [
-      ...new Set(clients.flatMap(flowsOf)),
+      ...new Set(clients.flatMap((client) => flowsOf(client, variant.topics))),
       ...(hasGateway ? [GATEWAY_FLOW, VALIDATED_FLOW] : []),
       ...schemas.flows,
     ],

@@ -31,7 +31,10 @@ export const TIERED_CONFIG = {
   'file.delete.delay.ms': 5_000,
 };
 
-export const TOPICS: Record<string, { partitions: number; config: Record<string, string | number> }> = {
+export type Topics = Record<string, { partitions: number; config: Record<string, string | number> }>;
+
+/** The topics of every variant. */
+export const TOPICS: Topics = {
   [LARGE_TOPIC]: { partitions: 4, config: { ...SMALL_SEGMENTS, 'retention.bytes': 16 * MiB } },
   [ORDERS_TOPIC]: { partitions: 2, config: FEW_SEGMENTS },
   'app.invoices-java': { partitions: 2, config: FEW_SEGMENTS },
@@ -47,6 +50,14 @@ export const TOPICS: Record<string, { partitions: number; config: Record<string,
     },
   },
 };
+
+export const BULK_TOPIC = 'app.bulk';
+/**
+ * The records are large, because the history has entries for each one. The producer stays within `leadRecords` of the
+ * slowest group. That is half of what the topic retains, so that retention deletes no record that is still to be read,
+ * and three times the producer's buffer, so that an outage fills that.
+ */
+export const BULK = { bytesPerSecond: 5_000_000, recordBytes: 50_000, leadRecords: 2_000 };
 
 export interface Client {
   name: string;
@@ -68,6 +79,10 @@ export interface Client {
   isLarge?: boolean;
   /** How many keys the records have. A tenth of such records are tombstones. */
   keys?: number;
+  /** For a producer of large records at a constant rate, instead of a few records in each round. */
+  bulk?: typeof BULK;
+  /** The `max.partition.fetch.bytes` of a Java consumer, which polls once in each round. */
+  fetchBytes?: number;
 }
 
 const LIBRARIES = ['java', 'librdkafka'] as const;
@@ -97,7 +112,7 @@ const consumer = (
   topics,
 });
 
-export const CLIENTS: Client[] = [
+const COMMON_CLIENTS: Client[] = [
   ...LIBRARIES.flatMap((library): Client[] => [
     ...CODECS[library].map((codec) => producer(`${codec}-${library}`, library, LARGE_TOPIC, { codec, isLarge: true })),
     consumer(library, 'app.classic', 'classic', [LARGE_TOPIC]),
@@ -127,16 +142,48 @@ export const CLIENTS: Client[] = [
   ...[1, 2, 3].map((session): Client => ({ name: `lock-${session}`, library: 'java', kind: 'lock' })),
 ];
 
+const BULK_CLIENTS: Client[] = [
+  producer('bulk', 'java', BULK_TOPIC, { bulk: BULK }),
+  { ...consumer('java', 'app.bulk-kip-848', 'consumer', [BULK_TOPIC]), fetchBytes: 8 * MiB },
+  consumer('librdkafka', 'app.bulk-classic', 'classic', [BULK_TOPIC]),
+];
+
+/** The clients of all variants. */
+export const CLIENTS = [...COMMON_CLIENTS, ...BULK_CLIENTS];
+
+export interface Variant {
+  /** For Milena. Apache Kafka always has one. */
+  brokersPerMachine: number;
+  topics: Topics;
+  clients: Client[];
+}
+
+/** The values of `--variant`. */
+export const VARIANTS: Record<string, Variant> = {
+  default: { brokersPerMachine: 4, topics: TOPICS, clients: COMMON_CLIENTS },
+  'high-throughput': {
+    brokersPerMachine: 1,
+    topics: {
+      ...TOPICS,
+      [BULK_TOPIC]: {
+        partitions: 3,
+        config: { ...SMALL_SEGMENTS, 'segment.bytes': 8 * MiB, 'retention.bytes': 64 * MiB },
+      },
+    },
+    clients: CLIENTS,
+  },
+};
+
 /** The groups that commit offsets. */
-export const COMMITTING_GROUPS = [
-  ...new Set(CLIENTS.filter(({ kind }) => kind === 'consumer' || kind === 'pipeline').map(({ group }) => group)),
+export const committingGroups = ({ clients }: Variant) => [
+  ...new Set(clients.filter(({ kind }) => kind === 'consumer' || kind === 'pipeline').map(({ group }) => group)),
 ];
 
 /** The flows of history.ts in which a client must make progress. */
-export function flowsOf({ name, kind, group, topics = [], rereads = [], output = '' }: Client) {
+export function flowsOf({ name, kind, group, topics = [], rereads = [], output = '' }: Client, defined: Topics) {
   const each = (subject: string | undefined, verb: string, names: string[]) =>
     names.flatMap((topic) =>
-      Array.from({ length: TOPICS[topic]!.partitions }, (_, index) => `${subject} ${verb} ${topic}-${index}`),
+      Array.from({ length: defined[topic]!.partitions }, (_, index) => `${subject} ${verb} ${topic}-${index}`),
     );
   if (kind === 'lock') return [`${name} takes the lock`];
   if (kind === 'rereader') return each(name, 'rereads', rereads);

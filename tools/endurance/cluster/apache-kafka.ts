@@ -1,12 +1,12 @@
 // How to run Apache Kafka on the same hosts, as the reference for the checks.
 import { join } from 'node:path';
-import { run } from '../../conformance/harness/process.ts';
+import { formatKafkaNode, kafkaCommand } from '../../conformance/harness/apache-kafka.ts';
 import { readProperties, writeProperties } from '../../conformance/harness/properties.ts';
 import { javaClassPath } from '../prerequisites.ts';
 import { CERTIFICATE_NAMES, type System } from './cluster.ts';
 import type { Node } from './node.ts';
 
-const JAVA = ['java', '-Xmx512m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', javaClassPath];
+const JAVA = ['-Xmx512m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', javaClassPath];
 
 const configFileOf = (node: Node) => join(node.directory, 'server.properties');
 
@@ -29,11 +29,11 @@ function install(node: Node, option: string) {
   });
   const variables = readProperties(source('storage.env'));
   const variable = (name: string) => variables[name]!.slice(1, -1);
-  const args = ['format', '--config', configFileOf(node), `--cluster-id=${variable('CLUSTER_ID')}`];
+  const flags = [];
   if (node.role === 'controller' && option === '--new-cluster')
-    args.push('--initial-controllers', variable('INITIAL_CONTROLLERS'), '--add-scram', variable('ADMIN_CREDENTIAL'));
-  else if (node.role === 'controller') args.push('--no-initial-controllers');
-  return run(JAVA[0]!, [...JAVA.slice(1), 'kafka.tools.StorageTool', ...args]);
+    flags.push('--initial-controllers', variable('INITIAL_CONTROLLERS'), '--add-scram', variable('ADMIN_CREDENTIAL'));
+  else if (node.role === 'controller') flags.push('--no-initial-controllers');
+  return formatKafkaNode(configFileOf(node), { java: JAVA, clusterId: variable('CLUSTER_ID'), flags });
 }
 
 export const apacheKafkaSystem: System = {
@@ -44,7 +44,7 @@ export const apacheKafkaSystem: System = {
   install,
   // The controllers have controller.quorum.auto.join.enable.
   rejoinQuorum: async () => {},
-  commandOf: (node) => ({ argv: [...JAVA, 'kafka.Kafka', configFileOf(node)], env: {} }),
+  commandOf: (node) => ({ argv: kafkaCommand(configFileOf(node), JAVA), env: {} }),
   readLogLine: (line) => ({
     warning: /^\[[^\]]*\] (WARN|ERROR) /.test(line) ? line : undefined,
     isReady: line.includes('Kafka Server started'),

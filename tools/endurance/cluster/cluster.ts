@@ -67,11 +67,11 @@ export class Cluster {
   /** SeaweedFS and its proxy, on the operator's host. Apache Kafka has no object store. */
   readonly store: S3Store | undefined;
   readonly directory: string;
+  readonly history: History;
   /** By `topic-partition`. */
   partitions: Record<string, PartitionState> = {};
   /** When the observer requested `partitions`. */
   #observedAt = 0;
-  #history;
 
   constructor({
     system,
@@ -96,7 +96,7 @@ export class Cluster {
     this.operator = operator;
     this.store = store;
     this.directory = directory;
-    this.#history = history;
+    this.history = history;
   }
 
   withRole(role: NodeRole) {
@@ -117,14 +117,14 @@ export class Cluster {
     );
     if (changed.length > 0) {
       const example = `${changed[0]}: ${JSON.stringify(partitions[changed[0]!])}`;
-      this.#history.report('change', 'observer', `${changed.length} partitions changed, such as ${example}`);
+      this.history.report('change', 'observer', `${changed.length} partitions changed, such as ${example}`);
     }
     for (const name of changed.filter(
       (each) => `${this.partitions[each]?.replicas}` !== `${partitions[each]?.replicas}`,
     )) {
       const replicas = partitions[name]?.replicas.map((id) => ({ id, machine: this.withId(id).name }));
       if (replicas !== undefined)
-        this.#history.add({ type: 'assignment', client: 'observer', at: sentAt, name, replicas });
+        this.history.add({ type: 'assignment', client: 'observer', at: sentAt, name, replicas });
     }
     this.partitions = partitions;
     this.#observedAt = sentAt;

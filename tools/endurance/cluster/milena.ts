@@ -63,11 +63,14 @@ function readLogLine(line: string) {
 }
 
 /** @param release The unpacked archives, by service. */
-export const milenaSystem = (release: Record<string, { home: string; command: string }>): System => ({
+export const milenaSystem = (
+  release: Record<string, { home: string; command: string }>,
+  brokersPerMachine: number,
+): System => ({
   name: 'Milena',
   roles: ['controller', 'broker', 'gateway', 'shim', 'registry'],
   isMilena: true,
-  brokersPerMachine: 4,
+  brokersPerMachine,
   install: (node, option) => install(release, node, option),
   rejoinQuorum,
   commandOf: ({ service, directory }) => ({

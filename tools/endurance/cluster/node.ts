@@ -89,7 +89,7 @@ export class Node {
     this.#history = history;
     this.#log = logs.open(host.name);
     mkdirSync(this.directory);
-    writeFileSync(join(this.directory, 'clock'), Buffer.alloc(8));
+    writeFileSync(this.clockFile, Buffer.alloc(8));
   }
 
   get isRunning() {
@@ -102,7 +102,7 @@ export class Node {
     const { argv, env } = this.#system.commandOf(this);
     const priority = this.role === 'controller' ? CONTROLLER_PRIORITY : [];
     const [program, ...args] = onHost(this.host, ...priority, ...argv);
-    const clock = { LD_PRELOAD: clockOffsetLibrary, CLOCK_OFFSET_FILE: join(this.directory, 'clock') };
+    const clock = { LD_PRELOAD: clockOffsetLibrary, CLOCK_OFFSET_FILE: this.clockFile };
     const child = spawn(program!, args, { cwd: this.directory, env: { PATH: process.env.PATH, ...clock, ...env } });
     let lastLine = '';
     this.#child = child;
@@ -147,9 +147,14 @@ export class Node {
     this.#child?.kill(signal);
   }
 
-  /** Signals one running broker. */
-  signalBroker(id: number, signal: NodeJS.Signals) {
-    process.kill(Number.parseInt(readFileSync(join(this.logDirectoryOf(id), '.lock.holder'), 'utf8')), signal);
+  /** The process that was started, which is the supervisor if the service has one. */
+  get pid() {
+    return this.#child?.pid;
+  }
+
+  /** The process of one running broker. */
+  pidOf(id: number) {
+    return Number.parseInt(readFileSync(join(this.logDirectoryOf(id), '.lock.holder'), 'utf8'));
   }
 
   /**
@@ -188,10 +193,15 @@ export class Node {
       rmSync(join(this.volume!.directory, name), { recursive: true });
   }
 
+  /** The file that every process of the service maps (hosts/clock-offset.c). */
+  get clockFile() {
+    return join(this.directory, 'clock');
+  }
+
   setClockOffset(seconds: number) {
     const bytes = Buffer.from(BigInt64Array.of(BigInt(seconds)).buffer);
     // In place, because the process has mapped the file.
-    writeFileSync(join(this.directory, 'clock'), bytes, { flag: 'r+' });
+    writeFileSync(this.clockFile, bytes, { flag: 'r+' });
   }
 
   /** The resources that all processes of the running service use. */

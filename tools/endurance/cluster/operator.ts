@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import type { CliOutput } from '../../conformance/harness/clients/cli-outputs.ts';
 import type { Host } from '../../conformance/harness/hosts/network.ts';
 import { capture, run, type RunOptions } from '../../conformance/harness/process.ts';
-import { SHARE_GROUP, TIERED_CONFIG, TIERED_TOPICS, TOPICS, VALIDATED_TOPIC } from '../clients/workload.ts';
+import { SHARE_GROUP, TIERED_CONFIG, TIERED_TOPICS, VALIDATED_TOPIC, type Topics } from '../clients/workload.ts';
 import type { IncomingMessage } from 'node:http';
 import type { System } from './cluster.ts';
 import type { Node } from './node.ts';
@@ -69,7 +69,7 @@ export class Operator {
       json,
       method = json === undefined ? 'GET' : 'POST',
     }: { agent?: Agent | false; json?: unknown; method?: string | undefined } = {},
-  ): Promise<{ status: number | undefined; text: string }> {
+  ): Promise<{ status: number | undefined; text: string; date: string | undefined }> {
     const { caFile, adminPassword } = this.credentials;
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const options = {
@@ -82,7 +82,7 @@ export class Operator {
       };
       request(url, options, resolve).on('error', reject).end(JSON.stringify(json));
     });
-    return { status: response.statusCode, text: await text(response) };
+    return { status: response.statusCode, text: await text(response), date: response.headers.date };
   }
 
   /** Writes the directories of the hosts and of the operator, and the certificate of the application. */
@@ -115,14 +115,14 @@ export class Operator {
   }
 
   /** Creates the user, the ACLs and the topics of the workload. */
-  async setUpApplication({ isMilena }: System) {
+  async setUpApplication({ isMilena }: System, topics: Topics) {
     const tieringOf = (topic: string) => (isMilena && TIERED_TOPICS.includes(topic) ? TIERED_CONFIG : {});
     const commands = [
       ['acl', 'allow', USER, 'READ,WRITE', 'topic', 'app.*'],
       ['acl', 'allow', USER, 'READ', 'group', 'app.*'],
       ['acl', 'allow', USER, 'WRITE', 'transactional-id', 'app.*'],
       ['config', 'set', 'group', SHARE_GROUP, 'share.auto.offset.reset=earliest'],
-      ...Object.entries(TOPICS).map(([name, { partitions, config }]) => [
+      ...Object.entries(topics).map(([name, { partitions, config }]) => [
         ...['topic', 'create', name, '--partitions', `${partitions}`],
         ...Object.entries({ ...config, ...tieringOf(name) }).flatMap(([key, value]) => ['--config', `${key}=${value}`]),
       ]),

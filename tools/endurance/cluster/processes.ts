@@ -25,6 +25,14 @@ export function processesIn(directory: string) {
 export const isAlive = (pid: number) =>
   unlessGone(() => !/^State:\s+Z[^]*^Threads:\s+1$/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'))) ?? false;
 
+/** Whether a process is alive, and no signal has stopped it. */
+export const isRunnable = (pid: number) =>
+  unlessGone(() => !/^State:\s+[TZ]/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'))) ?? false;
+
+/** Whether a process that is alive has not mapped the file at `path`. */
+export const lacksMapping = (pid: number, path: string) =>
+  (unlessGone(() => !readFileSync(`/proc/${pid}/maps`, 'utf8').includes(path)) ?? false) && isAlive(pid);
+
 export function signalAll(pids: number[], signal: NodeJS.Signals) {
   for (const pid of pids) unlessGone(() => process.kill(pid, signal));
 }

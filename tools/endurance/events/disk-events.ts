@@ -1,12 +1,45 @@
 // Faults of a volume.
-import { closeSync, fsyncSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  fsyncSync,
+  globSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeSync,
+} from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
 import { basename, join, relative } from 'node:path';
 import { seededRandom, type SeededRandom } from '../../conformance/harness/seeded-random.ts';
 import { run } from '../../conformance/harness/process.ts';
-
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Node } from '../cluster/node.ts';
 import { sleepSeconds, waitFor } from '../wait-for.ts';
 import type { Fault, Running } from './events.ts';
 import { cutOff } from './network-events.ts';
+import { recordEffect } from './observe-effect.ts';
+import { stopNode } from './process-events.ts';
+
+/** Creates and deletes a file on the volume, and returns `done` or the error code. */
+function probeWrite({ volume }: Node) {
+  const path = join(volume!.directory, 'probe');
+  return writeFile(path, 'probe')
+    .then(() => rm(path))
+    .then(
+      () => 'done',
+      (error: NodeJS.ErrnoException) => error.code ?? error.message,
+    );
+}
+
+async function dropVolume(node: Node, cluster: Cluster) {
+  await node.volume!.drop();
+  recordEffect(cluster, node, { of: 'failed-disk', write: await probeWrite(node) });
+}
+
+const segmentBytesOf = ({ logDirectory }: Node) =>
+  globSync(join(logDirectory, '**', '*.log')).reduce((sum, path) => sum + statSync(path).size, 0);
 
 /** Each of these makes a node fail, and returns the function that brings it back. */
 export const DISK_FAULTS = {
@@ -14,8 +47,8 @@ export const DISK_FAULTS = {
   async 'power-failure'(node, cluster) {
     const reconnect = await cutOff({ cluster, node, how: 'drop', peers: 'nodes and clients' });
     node.signal('SIGSTOP');
-    await node.volume!.drop();
-    await node.stop('SIGKILL');
+    await dropVolume(node, cluster);
+    await stopNode(node, cluster, 'SIGKILL');
     return async () => {
       await node.volume!.remount();
       await reconnect();
@@ -23,9 +56,9 @@ export const DISK_FAULTS = {
     };
   },
   /** The volume fails under the running service, and returns without what was not synced. The host does not reboot. */
-  async 'drop-volume'(node) {
+  async 'drop-volume'(node, cluster) {
     node.mayExit = true;
-    await node.volume!.drop();
+    await dropVolume(node, cluster);
     return async () => {
       await node.stop('SIGKILL');
       node.mayExit = false;
@@ -34,20 +67,31 @@ export const DISK_FAULTS = {
     };
   },
   async 'replace-disk'(node, cluster) {
-    await node.stop('SIGKILL');
+    await stopNode(node, cluster, 'SIGKILL');
+    const bytesBefore = segmentBytesOf(node);
     await cluster.replaceDisk(node);
+    recordEffect(cluster, node, { of: 'empty-disk', bytesBefore, bytesAfter: segmentBytesOf(node) });
     return () => cluster.startOnNewDisk(node);
   },
-  async 'freeze-disk'(node) {
+  async 'freeze-disk'(node, cluster) {
     await run('fsfreeze', ['--freeze', node.volume!.directory]);
-    return () => run('fsfreeze', ['--unfreeze', node.volume!.directory]);
+    const written = probeWrite(node);
+    return async () => {
+      recordEffect(cluster, node, { of: 'frozen-disk', write: await Promise.race([written, 'pending']) });
+      await run('fsfreeze', ['--unfreeze', node.volume!.directory]);
+      await written;
+    };
   },
   /** Another program uses up the volume. Milena exits once its metadata log has no space, and Apache Kafka at once. */
-  async 'fill-disk'(node) {
+  async 'fill-disk'(node, cluster) {
     const filler = join(node.volume!.directory, 'filler');
     node.mayExit = true;
     const script = 'fallocate -l $(($(df -B1 --output=avail "$1" | tail -1) - 4000000)) "$0"; cat /dev/zero >> "$0"';
-    await run('sh', ['-c', script, filler, node.volume!.directory], { anyExit: true });
+    const options = { anyExit: true, env: { LC_ALL: 'C' } };
+    const { stderr } = await run('sh', ['-c', script, filler, node.volume!.directory], options);
+    // A later write might succeed, because retention frees space at any time.
+    const write = /^cat: .*No space left on device/m.test(stderr) ? 'ENOSPC' : stderr;
+    recordEffect(cluster, node, { of: 'full-disk', write });
     return async () => {
       rmSync(filler);
       // A node that is about to exit needs a moment for that.
@@ -74,7 +118,14 @@ function chooseFile(directory: string, random: SeededRandom) {
   return random.pick(random.pick([...kinds.values(), paths.filter((path) => path.endsWith('.log'))]));
 }
 
-/** Flips one bit of a file on disk, and returns the file's path. */
+function countChangedBits(before: Buffer, after: Buffer) {
+  let count = 0;
+  for (let at = 0; at < before.length; at += 1)
+    for (let bits = before[at]! ^ after[at]!; bits !== 0; bits &= bits - 1) count += 1;
+  return count;
+}
+
+/** Flips one bit of a file on disk. Returns the file's path, and how many bits differ when the file is read again. */
 function flipRandomBit(directory: string, random: SeededRandom) {
   for (;;) {
     const path = chooseFile(directory, random);
@@ -87,7 +138,7 @@ function flipRandomBit(directory: string, random: SeededRandom) {
     writeSync(file, Buffer.of(bytes[position]! ^ (1 << random.below(8))), 0, 1, position);
     fsyncSync(file);
     closeSync(file);
-    return { path: relative(directory, path), position };
+    return { path: relative(directory, path), position, changedBits: countChangedBits(bytes, readFileSync(path)) };
   }
 }
 
@@ -96,8 +147,9 @@ function flipRandomBit(directory: string, random: SeededRandom) {
  * a node that does not start, and verify the topic, which starts the repair.
  */
 export async function flipBit({ cluster, node, draw, note }: Running<'flip-bit'>) {
-  await node.stop('SIGTERM');
-  const { path, position } = flipRandomBit(node.logDirectory, seededRandom(draw));
+  await stopNode(node, cluster, 'SIGTERM');
+  const { path, position, changedBits } = flipRandomBit(node.logDirectory, seededRandom(draw));
+  recordEffect(cluster, node, { of: 'bit-flip', changedBits });
   note(`flipped a bit of byte ${position} in ${path}`);
   node.mayExit = true;
   const { brokerExitCount } = node;

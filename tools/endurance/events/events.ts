@@ -1,7 +1,7 @@
 // What each kind of event of the schedule does, and what Apache Kafka promises during it.
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Node } from '../cluster/node.ts';
-import type { History } from '../history.ts';
+import type { Effect, History } from '../history.ts';
 import type { Event, Kind, Drawn } from '../schedule.ts';
 import { sleepSeconds } from '../wait-for.ts';
 import { DISK_FAULTS, flipBit } from './disk-events.ts';
@@ -51,6 +51,10 @@ export interface EventKind {
   mayLoseAcks1: (event: Hit) => boolean;
   /** Apache Kafka lacks the feature, or does not survive the fault. */
   isMilenaOnly?: boolean;
+  /** The event needs several brokers on a machine. */
+  needsSupervisor?: boolean;
+  /** What the event must observe, on its node if it has one. The operator's commands verify their own results. */
+  effects: Effect['of'][];
 }
 
 /** A broker of Apache Kafka keeps its session of 9 s through such an outage: it sends a heartbeat every 2 s. */
@@ -71,41 +75,60 @@ const lasting =
   };
 const cutBy = (how: 'drop' | 'reject' | 'reset') => ({
   run: (event: Running<'drop'>) => cut({ ...event, how }),
+  effects: ['cut' as const],
   mayLoseAcks1: ifSessionEnds,
 });
 
 export const EVENTS: Record<Kind, EventKind> = {
-  kill: { run: lasting(PROCESS_FAULTS.kill), mayLoseAcks1: onLeader },
-  pause: { run: lasting(PROCESS_FAULTS.pause), mayLoseAcks1: ifSessionEnds },
-  restart: { run: lasting(PROCESS_FAULTS.restart), mayLoseAcks1: onLeader },
-  'kill-all': { run: killAll, mayLoseAcks1: always },
-  failover: { run: failover, mayLoseAcks1: onLeader, isMilenaOnly: true },
-  'kill-broker': { run: killBroker, mayLoseAcks1: onLeader, isMilenaOnly: true },
-  'pause-broker': { run: pauseBroker, mayLoseAcks1: ifSessionEnds, isMilenaOnly: true },
-  'kill-supervisor': { run: lasting(SUPERVISOR_FAULTS.kill), mayLoseAcks1: onLeader, isMilenaOnly: true },
-  'pause-supervisor': { run: lasting(SUPERVISOR_FAULTS.pause), mayLoseAcks1: never, isMilenaOnly: true },
+  kill: { run: lasting(PROCESS_FAULTS.kill), effects: ['exit'], mayLoseAcks1: onLeader },
+  pause: { run: lasting(PROCESS_FAULTS.pause), effects: ['pause'], mayLoseAcks1: ifSessionEnds },
+  restart: { run: lasting(PROCESS_FAULTS.restart), effects: ['exit'], mayLoseAcks1: onLeader },
+  'kill-all': { run: killAll, effects: ['exit'], mayLoseAcks1: always },
+  failover: { run: failover, effects: ['exit'], mayLoseAcks1: onLeader, isMilenaOnly: true },
+  'kill-broker': { run: killBroker, effects: ['exit'], mayLoseAcks1: onLeader, needsSupervisor: true },
+  'pause-broker': { run: pauseBroker, effects: ['pause'], mayLoseAcks1: ifSessionEnds, needsSupervisor: true },
+  'kill-supervisor': {
+    run: lasting(SUPERVISOR_FAULTS.kill),
+    effects: ['exit'],
+    mayLoseAcks1: onLeader,
+    needsSupervisor: true,
+  },
+  'pause-supervisor': {
+    run: lasting(SUPERVISOR_FAULTS.pause),
+    effects: ['pause'],
+    mayLoseAcks1: never,
+    needsSupervisor: true,
+  },
   drop: cutBy('drop'),
   reject: cutBy('reject'),
   reset: cutBy('reset'),
-  'brief-cut': { run: cut, mayLoseAcks1: ifSessionEnds },
-  delay: { run: delay, mayLoseAcks1: never },
-  'power-failure': { run: lasting(DISK_FAULTS['power-failure']), mayLoseAcks1: onLeader },
-  'drop-volume': { run: lasting(DISK_FAULTS['drop-volume']), mayLoseAcks1: onLeader },
-  'freeze-disk': { run: lasting(DISK_FAULTS['freeze-disk']), mayLoseAcks1: ifSessionEnds },
-  'fill-disk': { run: lasting(DISK_FAULTS['fill-disk']), mayLoseAcks1: onLeader },
-  'replace-disk': { run: lasting(DISK_FAULTS['replace-disk']), mayLoseAcks1: onLeader },
-  'flip-bit': { run: flipBit, mayLoseAcks1: onLeader, isMilenaOnly: true },
-  'clock-jump': { run: jumpClock, mayLoseAcks1: never },
-  'store-fault': { run: storeFault, mayLoseAcks1: never, isMilenaOnly: true },
-  'kill-store': { run: killStore, mayLoseAcks1: never, isMilenaOnly: true },
-  'last-replica': { run: lastReplica, mayLoseAcks1: always },
-  'rolling-restart': { run: operator.rollingRestart, mayLoseAcks1: always },
-  'rotate-certificates': { run: operator.rotateCertificates, mayLoseAcks1: never, isMilenaOnly: true },
-  'rotate-password': { run: operator.rotatePassword, mayLoseAcks1: never },
-  maintenance: { run: operator.maintenance, mayLoseAcks1: onLeader, isMilenaOnly: true },
-  balance: { run: operator.balance, mayLoseAcks1: always },
-  decommission: { run: operator.decommission, mayLoseAcks1: always, isMilenaOnly: true },
-  'change-topics': { run: operator.changeTopics, mayLoseAcks1: never },
+  'brief-cut': { run: cut, effects: ['cut'], mayLoseAcks1: ifSessionEnds },
+  delay: { run: delay, effects: ['delay'], mayLoseAcks1: never },
+  'power-failure': {
+    run: lasting(DISK_FAULTS['power-failure']),
+    effects: ['cut', 'failed-disk', 'exit'],
+    mayLoseAcks1: onLeader,
+  },
+  'drop-volume': { run: lasting(DISK_FAULTS['drop-volume']), effects: ['failed-disk'], mayLoseAcks1: onLeader },
+  'freeze-disk': { run: lasting(DISK_FAULTS['freeze-disk']), effects: ['frozen-disk'], mayLoseAcks1: ifSessionEnds },
+  'fill-disk': { run: lasting(DISK_FAULTS['fill-disk']), effects: ['full-disk'], mayLoseAcks1: onLeader },
+  'replace-disk': {
+    run: lasting(DISK_FAULTS['replace-disk']),
+    effects: ['exit', 'empty-disk'],
+    mayLoseAcks1: onLeader,
+  },
+  'flip-bit': { run: flipBit, effects: ['exit', 'bit-flip'], mayLoseAcks1: onLeader, isMilenaOnly: true },
+  'clock-jump': { run: jumpClock, effects: ['clock'], mayLoseAcks1: never },
+  'store-fault': { run: storeFault, effects: ['store'], mayLoseAcks1: never, isMilenaOnly: true },
+  'kill-store': { run: killStore, effects: ['store'], mayLoseAcks1: never, isMilenaOnly: true },
+  'last-replica': { run: lastReplica, effects: ['exit'], mayLoseAcks1: always },
+  'rolling-restart': { run: operator.rollingRestart, effects: [], mayLoseAcks1: always },
+  'rotate-certificates': { run: operator.rotateCertificates, effects: [], mayLoseAcks1: never, isMilenaOnly: true },
+  'rotate-password': { run: operator.rotatePassword, effects: [], mayLoseAcks1: never },
+  maintenance: { run: operator.maintenance, effects: [], mayLoseAcks1: onLeader, isMilenaOnly: true },
+  balance: { run: operator.balance, effects: [], mayLoseAcks1: always },
+  decommission: { run: operator.decommission, effects: [], mayLoseAcks1: always, needsSupervisor: true },
+  'change-topics': { run: operator.changeTopics, effects: [], mayLoseAcks1: never },
 } satisfies { [Of in Kind]: Omit<EventKind, 'run'> & { run: (event: Running<Of>) => Promise<unknown> } };
 
 /**

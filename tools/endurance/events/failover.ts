@@ -1,12 +1,14 @@
 // Kills all processes of a machine, measures when its partitions have new leaders, and creates a topic without it.
 import { Agent } from 'node:https';
 import { setTimeout as delay } from 'node:timers/promises';
+import { valueOf } from '../../conformance/harness/clients/metrics-page.ts';
 import { ACKS_1_TOPIC } from '../clients/workload.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { monitorOf } from '../cluster/milena.ts';
 import type { History } from '../history.ts';
 import { RECOVERY_TIMEOUT_MS, waitFor } from '../wait-for.ts';
 import type { Running } from './events.ts';
+import { watchProcesses } from './process-events.ts';
 
 /** The default of `broker.fast.fencing.backoff.ms`. */
 const FENCING_BACKOFF_MS = 60_000;
@@ -26,8 +28,9 @@ function waitUntilFastFencingApplies({ cluster, history, node }: Running<'failov
     const fenced = node.ids.find((id) => lastFencedAt(history, id) > Date.now() - FENCING_BACKOFF_MS);
     if (fenced !== undefined) return `a controller has just fenced broker ${fenced}`;
     const { text } = await cluster.operator.request(`${monitorOf(node)}/metrics`);
-    const consents = (id: number) =>
-      new RegExp(`^milena_broker_fast_fencing_allowed{.*node_id="${id}".*} 1$`, 'm').test(text);
+    // Only a supervisor adds the label.
+    const labels = (id: number) => (node.ids.length > 1 ? { node_id: `${id}` } : {});
+    const consents = (id: number) => valueOf(text, 'milena_broker_fast_fencing_allowed', labels(id)) === 1;
     const id = node.ids.find((each) => !leadsAcks1(cluster, each) && !consents(each));
     return id === undefined ? undefined : `broker ${id} has no writes with acks=1, but does not allow fast fencing`;
   });
@@ -48,6 +51,7 @@ async function killAndMeasure({ cluster, history, node, note }: Running<'failove
     [...counts.values()].reduce((sum, count) => sum + count, 0);
   const before = await leaderCounts();
   const pending = new Map(node.ids.filter((id) => before.get(id)! > 0).map((id) => [id, leadsAcks1(cluster, id)]));
+  const processes = watchProcesses(node, cluster);
   const at = Date.now();
   const stopped = node.stop('SIGKILL');
   while (pending.size > 0) {
@@ -67,6 +71,7 @@ async function killAndMeasure({ cluster, history, node, note }: Running<'failove
   }
   agent.destroy();
   await stopped;
+  await processes.haveEnded();
 }
 
 export async function failover(event: Running<'failover'>) {

@@ -34,13 +34,13 @@ export async function lastReplica({ cluster, note, isLossyLeader, ...event }: Ru
     );
 
   const bringBack: Partial<Record<typeof returnsFirst, () => unknown>> = {
-    first: await PROCESS_FAULTS[firstFails](first),
+    first: await PROCESS_FAULTS[firstFails](first, cluster),
   };
   await leavesIsr(first);
   await sleepSeconds(TRAFFIC_SECONDS);
   const failures = [
     { role: 'lossy' as const, node: lossy, fail: () => DISK_FAULTS[lossyFails](lossy, cluster) },
-    { role: 'intact' as const, node: intact, fail: () => PROCESS_FAULTS[intactFails](intact) },
+    { role: 'intact' as const, node: intact, fail: () => PROCESS_FAULTS[intactFails](intact, cluster) },
   ];
   const [second, last] = isLossyLast ? failures.reverse() : failures;
   bringBack[second!.role] = await second!.fail();

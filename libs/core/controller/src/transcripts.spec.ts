@@ -4,7 +4,7 @@ import { playTranscript } from './testing/transcript';
 
 const dir = join(__dirname, '..', 'testdata');
 
-/** `REWRITE=1 npm test -- libs/core/controller/` updates the expected outputs. Review the diff before committing it. */
+/** `REWRITE=1 npm run jest -- libs/core/controller/` updates the expected outputs. Review the diff before committing it. */
 const rewrite = process.env.REWRITE === '1';
 
 describe('transcripts', () => {

@@ -4,7 +4,7 @@ import { playTranscript } from './testing/transcript';
 
 const dir = join(__dirname, '..', 'testdata');
 
-/** `REWRITE=1 npm test -- libs/core/groups/` regenerates the expected outputs. Review the diff before committing. */
+/** `REWRITE=1 npm run jest -- libs/core/groups/` regenerates the expected outputs. Review the diff before committing. */
 const rewrite = process.env.REWRITE === '1';
 
 describe('transcripts', () => {

@@ -6,7 +6,7 @@ import { TreeScenario } from './testing/tree-scenario';
 
 const testdata = join(__dirname, '..', 'testdata');
 
-/** `REWRITE=1 npm test -- libs/core/zookeeper/` regenerates the expected output. Review the diff before committing. */
+/** `REWRITE=1 npm run jest -- libs/core/zookeeper/` regenerates the expected output. Review the diff before committing. */
 const rewrite = process.env.REWRITE === '1';
 
 describe.each([

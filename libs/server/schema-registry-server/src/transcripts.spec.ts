@@ -4,7 +4,7 @@ import { RegistryFixture } from './testing/registry-fixture';
 
 const dir = join(__dirname, '..', 'testdata');
 
-/** `REWRITE=1 npm test -- schema-registry-server` updates the expected outputs. Review the diff before committing it. */
+/** `REWRITE=1 npm run jest -- schema-registry-server` updates the expected outputs. Review the diff before committing it. */
 const rewrite = process.env.REWRITE === '1';
 
 /** Single quotes in a line stand for the escaped quotes of a schema within JSON. */

@@ -1,6 +1,6 @@
 import type { LabCluster } from '../lab-cluster.ts';
 import { agreement, type Observed } from '../measurement.ts';
-import { createTopic, deleteTopic, isLed } from '../topics.ts';
+import { createLabTopic, deleteTopic, isLed } from '../topics.ts';
 import { trafficOf } from '../traffic-counts.ts';
 import { awaitMetadataOnAllBrokers } from '../watch-brokers.ts';
 
@@ -23,7 +23,7 @@ export async function topicCreated(cluster: LabCluster): Promise<Observed> {
       { topics, what: 'a new topic', holds: (topic) => isLed(topic, PARTITIONS, leaders) },
       waitLimits,
     ),
-    createTopic(requested, TOPIC, PARTITIONS),
+    createLabTopic(requested, TOPIC, PARTITIONS),
   ]);
   const after = await trafficOf(brokers);
   await deleteTopic(requested, TOPIC);

@@ -1,11 +1,11 @@
 // Acceptance of `milena adopt`: Apache Kafka writes, Milena adopts and writes more, and Kafka takes everything back.
 import { deepStrictEqual } from 'node:assert';
 import { kafkaTool } from '../clients/kafka-tools.ts';
-import { metadataOf } from '../clients/kcat.ts';
-import { Cluster, milena, type ClusterProcess } from '../cluster.ts';
+import { partitionsOf } from '../clients/kcat.ts';
+import { Cluster, milena, runMilena, type ClusterProcess } from '../cluster.ts';
 import { pageCommands } from '../page-commands.ts';
-import { expect, run, until, type RunOptions } from '../process.ts';
-import { KafkaCluster, type MetadataMode } from './kafka-cluster.ts';
+import { expect, until, type RunOptions } from '../process.ts';
+import { configureKafkaCluster, type KafkaCluster, type MetadataMode } from './kafka-cluster.ts';
 import { changeMetadata, populate, readEverything, writeRecords, type ClusterContent } from './workload.ts';
 import { temporaryDirectory } from '../temporary-directory.ts';
 
@@ -14,7 +14,7 @@ const PAGE = 'migrate/from-apache-kafka.md';
 /** Runs the whole round trip. */
 export async function adoptAndUndo(mode: MetadataMode, note: (text: string) => void) {
   const directory = temporaryDirectory('milena-adoption');
-  const kafka = await KafkaCluster.open(directory, mode);
+  const kafka = await configureKafkaCluster(directory, mode);
   const adopted = adoptedCluster(kafka);
   try {
     await kafka.start();
@@ -67,9 +67,9 @@ function commandOf(pattern: RegExp, values: Record<string, string>) {
 
 /** Runs a command of the manual page in the cluster's directory. */
 function manual({ directory, nodes, bootstrap }: KafkaCluster, pattern: RegExp, options: RunOptions = {}) {
-  const voters = nodes.map(({ id, controllerPort }) => [`kafka-${id}:9093`, `127.0.0.1:${controllerPort}`] as const);
+  const voters = nodes.map(({ id, listeners }) => [`kafka-${id}:9093`, listeners.CONTROLLER!] as const);
   const args = commandOf(pattern, { ...Object.fromEntries(voters), 'kafka-1:9092': bootstrap, orders: 'plain' });
-  return run(process.execPath, [milena, ...args], { cwd: directory, timeoutMs: 120_000, ...options });
+  return runMilena(args, { cwd: directory, timeoutMs: 120_000, ...options });
 }
 
 async function adopt(kafka: KafkaCluster) {
@@ -81,10 +81,9 @@ async function adopt(kafka: KafkaCluster) {
 /** Writes before and after a leader change, changes metadata, and stops the cluster. Returns what the cluster holds. */
 async function useMilena(kafka: KafkaCluster, adopted: Cluster) {
   await writeRecords(kafka, 'milena');
-  const leaderOf = async () => (await metadataOf(kafka.bootstrap, 'plain')).topics[0]!.partitions[0]!.leader;
+  const leaderOf = async () => (await partitionsOf(kafka.bootstrap, 'plain'))[0]!.leader;
   const former = await leaderOf();
-  adopted.signal('broker', former, 'SIGTERM');
-  await adopted.exited('broker', former, 60_000);
+  await adopted.terminate('broker', former, 60_000);
   await until('another leader', 60_000, async () => ![former, -1].includes(await leaderOf().catch(() => -1)));
   await writeRecords(kafka, 'after-leader-change');
   adopted.restart('broker', former);

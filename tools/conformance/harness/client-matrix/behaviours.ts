@@ -29,7 +29,7 @@ function sameValues(found: readonly string[], wanted: string[], what: string) {
   expect(found.length === wanted.length && missing.length + strange.length === 0, `${what}: ${summary}`);
 }
 
-async function createTopic(client: RunningClient) {
+async function createOwnTopic(client: RunningClient) {
   await client.call('createTopic', { topic: client.name, partitions, replicas: 3 });
   await until('the topic to be listed', settleMs, async () => (await client.call('topics')).includes(client.name));
   return '';
@@ -224,7 +224,7 @@ async function brokerKilled(client: RunningClient, { brokerIsBack, atTheKill }: 
 /** The behaviours in display order, grouped into phases that all clients must finish before the next begins. */
 export const behaviours = {
   alone: {
-    'create topic': createTopic,
+    'create topic': createOwnTopic,
     compression,
     'classic group': (client: RunningClient) => groupOf(client, 'classic'),
     'KIP-848 group': (client: RunningClient) => groupOf(client, 'consumer'),

@@ -30,7 +30,7 @@ export async function serve<Table extends ActionTable<Table> = Signatures>(actio
     const done = perform<Table, keyof Table>(actions, action, options);
     const response = await done.then(
       (result) => ({ result: result ?? null }),
-      (error) => (error instanceof Missing ? { missing: error.message } : { error: error.stack }),
+      (error: Error) => (error instanceof Missing ? { missing: error.message } : { error: error.stack }),
     );
     process.stdout.write(`${JSON.stringify(response, withoutBigInts)}\n`);
   }

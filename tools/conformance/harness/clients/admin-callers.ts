@@ -22,13 +22,19 @@ export class AdminError extends Error {
   }
 }
 
+/** An error of the Connect protocol. */
+interface ConnectFailure {
+  code?: string;
+  details?: { type: string; value: string }[];
+}
+
 /** Normalizes `NotFound` and `not_found` to NOT_FOUND. */
 const codeName = (text: string) => text.replace(/([a-z])([A-Z])/g, '$1_$2').toUpperCase();
 
 /**
  * Formats a Connect protocol error with its details. They are base64 protobuf, whose strings are readable once decoded.
  */
-function detailsOf(failure: { details?: { type: string; value: string }[] }) {
+function detailsOf(failure: ConnectFailure) {
   const details = (failure.details ?? []).map(({ type, value }) => `${type} ${Buffer.from(value, 'base64')}`);
   return [JSON.stringify(failure), ...details].join('\n');
 }
@@ -86,9 +92,10 @@ function viaHttp({ http }: { http: string }): AdminCall {
       body: JSON.stringify(request),
       signal: AbortSignal.timeout(20_000),
     });
-    const body = JSON.parse(await response.text());
-    if (response.ok) return body;
-    throw new AdminError(method, codeName(body.code ?? `${response.status}`), detailsOf(body));
+    const body = await response.text();
+    if (response.ok) return JSON.parse(body);
+    const failure: ConnectFailure = JSON.parse(body);
+    throw new AdminError(method, codeName(failure.code ?? `${response.status}`), detailsOf(failure));
   };
 }
 

@@ -1,7 +1,6 @@
 // An admin client that creates topics in sequence, retries retriable errors and records the acknowledged topics.
 import { setTimeout as delay } from 'node:timers/promises';
-import { milena } from '../cluster.ts';
-import { run } from '../process.ts';
+import { runMilena } from '../cluster.ts';
 
 /** Errors that are expected during controller failover and are retried. */
 const retriable = /NOT_CONTROLLER|REQUEST_TIMED_OUT|LEADER_NOT_AVAILABLE|COORDINATOR|no response|timed out/i;
@@ -13,18 +12,8 @@ export function startAdminLoad(bootstrap: string) {
   let retries = 0;
   let isRunning = true;
   const attempt = (name: string) => {
-    const args = [
-      'topic',
-      'create',
-      name,
-      '--partitions',
-      '1',
-      '--replication-factor',
-      '1',
-      '--bootstrap-server',
-      bootstrap,
-    ];
-    return run(process.execPath, [milena, ...args], { anyExit: true, timeoutMs: 60_000 });
+    const args = ['topic', 'create', name, '--partitions=1', '--replication-factor=1', '-b', bootstrap];
+    return runMilena(args, { anyExit: true, timeoutMs: 60_000 });
   };
   const work = (async () => {
     for (let serial = 0; isRunning; serial += 1) {

@@ -5,8 +5,8 @@ import type { Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
-import { milena } from '../cluster.ts';
-import { expect, run, until, type RunOptions, type RunResult } from '../process.ts';
+import { milena, runMilena } from '../cluster.ts';
+import { expect, until, type RunOptions, type RunResult } from '../process.ts';
 import { kafkajsSecurity } from '../secured/client-security.ts';
 import { produceLines, readAll } from './kcat.ts';
 
@@ -20,7 +20,7 @@ export type ConnectedCli = (args: readonly string[], input?: RunOptions['input']
 
 /** Returns a function that runs a command of the CLI with these connection options. */
 export function cliWith(...connection: string[]): ConnectedCli {
-  return (args, input) => run(process.execPath, [milena, ...args, ...connection], { input });
+  return (args, input) => runMilena([...args, ...connection], { input });
 }
 
 function expectSame(what: string, actual: string, expected: string) {

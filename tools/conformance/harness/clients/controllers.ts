@@ -1,15 +1,19 @@
 // Helpers to add and remove controllers as an operator does, with Kafka's tool and with Milena's.
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { milena, milenaJson, root, type Cluster } from '../cluster.ts';
+import { milenaJson, type Cluster } from '../cluster.ts';
+import { configureNode, formatNode, serviceCommand } from '../milena-node.ts';
+import { listenersText, nodeProperties } from '../node-properties.ts';
 import { kafkaClassPath } from '../prerequisites.ts';
 import { run, until } from '../process.ts';
-import { propertiesModelledOn, readProperties, reservePort, writeProperties, type Properties } from '../properties.ts';
+import {
+  freeListeners,
+  propertiesModelledOn,
+  readProperties,
+  writeProperties,
+  type Properties,
+} from '../properties.ts';
 import { javaSecurityFile, javaToolSecurity } from '../secured/client-security.ts';
 import type { CliOutputs } from './cli-outputs.ts';
-
-const host = '127.0.0.1';
-const main = join(root, 'dist', 'apps', 'controller-quorum', 'main.js');
 
 /** Kafka's tool reads the new controller's configuration and its own client settings from the same file. */
 function withClientSecurity(config: string) {
@@ -27,12 +31,6 @@ export async function kafkaMetadataQuorum(bootstrap: string, { config, args }: {
   const { stdout } = await run('java', [...java, ...command, ...withConfig, ...args], { timeoutMs: 90_000 });
   return stdout;
 }
-
-/** Path of a controller's server.properties. */
-export const configOf = (cluster: Cluster, id: number) => {
-  const { argv } = cluster.process('controller', id);
-  return argv[argv.indexOf('--config') + 1]!;
-};
 
 export type QuorumDescription = CliOutputs['quorum describe'];
 
@@ -65,30 +63,21 @@ export async function startJoiner(
 ) {
   const directory = join(cluster.data, `controller-${id}`);
   const config = join(directory, 'server.properties');
-  const address = `${host}:${await reservePort()}`;
-  const monitor = `${host}:${await reservePort()}`;
-  mkdirSync(directory, { recursive: true });
-  writeProperties(config, {
-    ...propertiesModelledOn(configOf(cluster, model), id),
-    'node.id': `${id}`,
-    listeners: `CONTROLLER://${address}`,
-    'advertised.listeners': `CONTROLLER://${address}`,
-    'monitor.listeners': `HTTP://${monitor}`,
-    'log.dirs': join(directory, 'data'),
-    'controller.quorum.bootstrap.servers': [...bootstrap, address].join(),
-    ...set,
-  });
+  const listeners = await freeListeners(['CONTROLLER', 'monitor']);
+  const joiner = configureNode(
+    { role: 'controller', id, listeners, config, argv: serviceCommand('controller', config) },
+    {
+      ...propertiesModelledOn(cluster.configFile('controller', model), id),
+      ...nodeProperties({ roles: ['controller'], id, listeners }),
+      'advertised.listeners': listenersText(listeners, ['CONTROLLER']),
+      'log.dirs': join(directory, 'data'),
+      'controller.quorum.bootstrap.servers': [...bootstrap, listeners.CONTROLLER].join(),
+      ...set,
+    },
+  );
   const { clusterId } = await describeQuorum(cluster, [model]);
-  const format = ['storage', 'format', '--cluster-id', clusterId, '--config', config, '--no-initial-controllers'];
-  await run(process.execPath, [milena, ...format]);
-  const listeners = { CONTROLLER: address, monitor };
-  cluster.ready.processes.push({
-    role: 'controller',
-    id,
-    listeners,
-    argv: [process.execPath, main, '--config', config],
-    cwd: root,
-  });
+  await formatNode(config, { clusterId, flags: ['--no-initial-controllers'] });
+  cluster.ready.processes.push(joiner);
   cluster.restart('controller', id);
   return config;
 }

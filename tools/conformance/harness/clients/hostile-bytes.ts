@@ -1,13 +1,8 @@
 // Malformed input for each kind of port: random bytes, truncated requests, wrong lengths and floods. All of it comes
 // from one seeded generator, so a run can be reproduced.
 import type { SeededRandom } from '../seeded-random.ts';
+import { int16, int32 } from './big-endian.ts';
 
-const int16 = (value: number) => Buffer.from([(value >> 8) & 0xff, value & 0xff]);
-const int32 = (value: number) => {
-  const bytes = Buffer.alloc(4);
-  bytes.writeInt32BE(value | 0);
-  return bytes;
-};
 const text = (value: string) => Buffer.from(value, 'latin1');
 const LIES = [-1, 0, 1, 7, 255, 65_535, 1 << 20, 90 << 20, 104_857_600, 104_857_601, 0x7fffffff, -0x80000000];
 

@@ -1,6 +1,6 @@
 // Every ISR that a partition has ever had, from the metadata log. Unlike polling, the log misses no short dip.
-import { milena } from '../cluster.ts';
-import { expect, run } from '../process.ts';
+import { runMilena } from '../cluster.ts';
+import { expect } from '../process.ts';
 import type { MetadataRecordLine } from './cli-outputs.ts';
 
 /**
@@ -10,7 +10,7 @@ import type { MetadataRecordLine } from './cli-outputs.ts';
 export async function isrHistory(
   logDirectory: string,
 ): Promise<{ offset: number; partition: string; isr: number[] }[]> {
-  const { stdout } = await run(process.execPath, [milena, 'metadata', 'dump', logDirectory, '-o', 'ndjson']);
+  const { stdout } = await runMilena(['metadata', 'dump', logDirectory, '-o', 'ndjson']);
   const records = stdout
     .trim()
     .split('\n')

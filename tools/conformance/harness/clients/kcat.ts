@@ -33,6 +33,30 @@ export async function metadataOf(bootstrap: string, topic?: string): Promise<Kca
   return JSON.parse(stdout);
 }
 
+/** The partitions of a topic; none if it does not exist. */
+export const partitionsOf = async (bootstrap: string, topic: string) =>
+  (await metadataOf(bootstrap, topic)).topics[0]!.partitions;
+
+interface ProduceOptions extends Omit<RunOptions, 'input'> {
+  partition?: number;
+  /** Properties of librdkafka, as `key=value`. */
+  settings?: readonly string[];
+  /** Further arguments of kcat. */
+  flags?: readonly string[];
+}
+
+/** Produces each line of `input` as a record. kcat's defaults apply to what is left out. */
+export function produce(
+  bootstrap: string,
+  topic: string,
+  input: RunOptions['input'],
+  { partition, settings = [], flags = [], ...options }: ProduceOptions = {},
+) {
+  const args = ['-b', bootstrap, '-P', '-t', topic, ...settings.flatMap((setting) => ['-X', setting])];
+  if (partition !== undefined) args.push('-p', `${partition}`);
+  return run('kcat', [...args, ...flags], { ...options, input });
+}
+
 /**
  * Produces lines written by `write(stdin)`, acks=all and idempotent; resolves when every one was acknowledged. Keyed ones are
  * `key:value`, and go where Java's clients would put them.
@@ -43,24 +67,12 @@ export async function produceLines(
   write: RunOptions['input'],
   { codec = 'none', batchRecords = 10_000, timeoutMs = 300_000, isKeyed = false } = {},
 ) {
-  const args = ['-b', bootstrap, '-P', '-t', topic, '-z', codec, '-X', 'enable.idempotence=true', '-X', 'acks=all'];
-  await run(
-    'kcat',
-    [
-      ...args,
-      '-X',
-      `batch.num.messages=${batchRecords}`,
-      '-X',
-      'linger.ms=20',
-      '-X',
-      'queue.buffering.max.messages=200000',
-      ...(isKeyed ? ['-K', ':', '-X', 'partitioner=murmur2_random'] : []),
-    ],
-    {
-      input: write,
-      timeoutMs,
-    },
-  );
+  const batching = [`batch.num.messages=${batchRecords}`, 'linger.ms=20', 'queue.buffering.max.messages=200000'];
+  await produce(bootstrap, topic, write, {
+    settings: ['enable.idempotence=true', 'acks=all', ...batching],
+    flags: ['-z', codec, ...(isKeyed ? ['-K', ':', '-X', 'partitioner=murmur2_random'] : [])],
+    timeoutMs,
+  });
 }
 
 /** Everything a topic holds, as rows [partition, offset, value], read to the end of every partition. */

@@ -11,8 +11,7 @@ import { brokenPromises, type MetadataWriter } from './metadata-writers.ts';
 
 /** The directory of a node's metadata log. */
 function logDirectory(cluster: Cluster, role: ProcessRole, id: number) {
-  const { argv } = cluster.process(role, id);
-  const settings = readProperties(argv[argv.indexOf('--config') + 1]!);
+  const settings = readProperties(cluster.configFile(role, id));
   const directories = (settings['metadata.log.dir'] ?? settings['log.dirs']!).split(',');
   return directories.find((directory) => existsSync(join(directory, '__cluster_metadata-0')));
 }

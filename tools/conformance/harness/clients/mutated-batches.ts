@@ -6,6 +6,7 @@ import lz4 from 'lz4-napi';
 import snappy from 'snappy';
 import { connectToBroker } from '../secured/connect-to-broker.ts';
 import { seededRandom, type SeededRandom } from '../seeded-random.ts';
+import { int16, int32 } from './big-endian.ts';
 
 const codecs: ((records: Buffer) => Buffer)[] = [
   (records) => records,
@@ -55,12 +56,6 @@ function mutatedBatch(below: Below) {
   return batch;
 }
 
-const int16 = (value: number) => Buffer.from([(value >> 8) & 0xff, value & 0xff]);
-function int32(value: number) {
-  const bytes = Buffer.alloc(4);
-  bytes.writeInt32BE(value);
-  return bytes;
-}
 const string = (text: string) => Buffer.concat([int16(text.length), Buffer.from(text)]);
 
 /** Produce, version 8, acks=all, to partition 0. */

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cluster } from '../cluster.ts';
 import { dumpLog } from './kafka-tools.ts';
-import { metadataOf } from './kcat.ts';
+import { partitionsOf } from './kcat.ts';
 
 const name = '__consumer_offsets';
 
@@ -17,7 +17,7 @@ type Commit = [key: { group: string; topic?: string; partition: number }, value:
 
 /** The partition that holds a group: its Java hash code, modulo. */
 async function partitionOf({ bootstrap }: Cluster, group: string) {
-  const { partitions } = (await metadataOf(bootstrap, name)).topics[0]!;
+  const partitions = await partitionsOf(bootstrap, name);
   let hash = 0;
   for (const character of group) hash = (Math.imul(31, hash) + character.charCodeAt(0)) | 0;
   const wanted = Math.abs(hash) % partitions.length;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { startProgram } from '../background-program.ts';
 import { createPostgresDirectory, POSTGRES_SETTINGS, withoutRoot } from '../postgres.ts';
 import { patroniProgram, postgresPrograms } from '../prerequisites.ts';
-import { reservePort } from '../properties.ts';
+import { freeAddress, reservePort } from '../properties.ts';
 
 /** The fields of `GET /patroni` that cases read. */
 export interface PatroniStatus {
@@ -20,7 +20,7 @@ export interface PatroniStatus {
 export async function startPatroni(name: string, config: { bootstrap?: object; [key: string]: unknown }) {
   const directory = createPostgresDirectory();
   const port = await reservePort();
-  const api = `127.0.0.1:${await reservePort()}`;
+  const api = await freeAddress();
   const file = join(directory, 'patroni.yml');
   const postgresql = {
     listen: `127.0.0.1:${port}`,

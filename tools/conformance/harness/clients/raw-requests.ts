@@ -1,14 +1,10 @@
 // Requests of the Kafka protocol written by hand, for cases about the connection and not about a client.
+import { int32 } from './big-endian.ts';
 const text = (value: string) => {
   const bytes = Buffer.from(value);
   const length = Buffer.alloc(2);
   length.writeInt16BE(bytes.length);
   return Buffer.concat([length, bytes]);
-};
-const int32 = (value: number) => {
-  const bytes = Buffer.alloc(4);
-  bytes.writeInt32BE(value);
-  return bytes;
 };
 const framed = (body: Buffer) => Buffer.concat([int32(body.length), body]);
 

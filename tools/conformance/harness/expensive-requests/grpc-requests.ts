@@ -21,6 +21,7 @@ import { expect, until } from '../process.ts';
 import type { ExpensiveAdminRequest, ExpensiveRequest } from './expensive-request.ts';
 import { mirrorRequests } from './mirror-requests.ts';
 import { schemaRequests } from './schema-requests.ts';
+import { times } from './times.ts';
 
 const KIB = 1024;
 /** Slightly less than the gateway's limit. */
@@ -36,8 +37,6 @@ const FAILED_PRECONDITION = 9;
 const ABORTED = 10;
 /** For a request that the state of the cluster rules out. Other cases check the exact code. */
 const REJECTED = [INVALID_ARGUMENT, NOT_FOUND, FAILED_PRECONDITION, ABORTED];
-const times = <Item>(count: number, make: (index: number) => Item) =>
-  Array.from({ length: count }, (_, index) => make(index));
 
 /** Sends one message on a new connection and returns the gRPC status code and message. */
 function call(address: string, path: string, message: Uint8Array, { isCompressed = false } = {}) {
@@ -109,17 +108,19 @@ function serdeRequests(admin: ExpensiveAdminRequest) {
   const fields = [{ name, type: { type: 'fixed', name: 'Seven', size: 7 } }];
   const valueSerde = avro({ type: 'record', name: 'Wide', fields });
   const withId = (id: number) => Buffer.from([0, 0, 0, id >> 8, id & 0xff, 0, 8, 1, 8]).toString('base64');
-  const produce = (request: string, json: JsonObject) =>
+  const produceRequest = (request: string, json: JsonObject) =>
     admin('RecordService/ProduceRecords', request, { parent, ...json }, largeRequest);
   const search = (request: string, json: JsonObject) =>
     admin('RecordService/SearchRecords', request, { parent, filter: { text: 'absent' }, maxDuration: '1s', ...json });
   return [
     search('records that decode to 5 kB each', { valueSerde }),
-    produce('10,000 records, encoded with Avro', {
+    produceRequest('10,000 records, encoded with Avro', {
       valueSerde: avro('long'),
       records: times(10_000, () => ({ value: '1234567' })),
     }),
-    produce('9,000 unknown schema ids', { records: times(9_000, (index) => ({ valueBytes: withId(1_000 + index) })) }),
+    produceRequest('9,000 unknown schema ids', {
+      records: times(9_000, (index) => ({ valueBytes: withId(1_000 + index) })),
+    }),
     search('9,000 unknown schema ids', { start: { newest: 9_000 } }),
   ];
 }

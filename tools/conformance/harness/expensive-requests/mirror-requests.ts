@@ -1,7 +1,7 @@
 // The most expensive known request of each method of MirrorService.
 import type { JsonObject } from '@bufbuild/protobuf';
 import { adminPackage, runGrpcurl } from '../clients/admin-callers.ts';
-import { milenaJson, type Cluster } from '../cluster.ts';
+import { createTopic, milenaJson, type Cluster } from '../cluster.ts';
 import { until } from '../process.ts';
 import type { ExpensiveAdminRequest, AdminRequestOptions } from './expensive-request.ts';
 
@@ -26,7 +26,7 @@ export function mirrorRequests(
 
   async function mirrorLargeTopic(attempt: number) {
     if (attempt > 0) return;
-    await milenaJson('topic', 'create', 'mirrored', '--partitions', `${partitionCount}`, '-b', source.bootstrap);
+    await createTopic(source.bootstrap, 'mirrored', { partitions: partitionCount });
     await request('CreateMirrorLink', '', { name, settings: { connection, topics: { include: ['mirrored'] } } }).send();
     await until('the mirror to catch up', 120_000, async () => {
       const [link] = await milenaJson('mirror', 'list', '--admin-server', gateway);

@@ -7,6 +7,7 @@ import type { KafkaProtocol, KafkaConnection } from '../request-costs/kafka-conn
 import { requestBuilder } from '../request-costs/largest-requests.ts';
 import { CHANGES_MAX } from '../request-costs/valid-values.ts';
 import type { ExpensiveRequest } from './expensive-request.ts';
+import { times } from './times.ts';
 
 interface Replicas {
   protocol: KafkaProtocol;
@@ -21,8 +22,6 @@ const timeoutMs = 60_000;
 /** Slightly less than the elements that a Produce request may have. */
 const PRODUCE_ENTRIES = 24_980;
 const ALL = '10,000 partitions';
-const times = <Item>(count: number, make: (index: number) => Item) =>
-  Array.from({ length: count }, (_, index) => make(index));
 
 /** The error codes of a response, at any depth. */
 const errorsIn = (value: unknown): unknown[] =>
@@ -52,7 +51,7 @@ function checkedCalls(connection: KafkaConnection) {
 export function replicatedRequests({ protocol, connection, leader, follower }: Replicas): ExpensiveRequest[] {
   const call = checkedCalls(connection);
   let topicId: string;
-  const produce = (count: number, indexOf: (index: number) => number) => {
+  const sendProduce = (count: number, indexOf: (index: number) => number) => {
     const records = recordBatch(['x']);
     const partitionData = times(count, (index) => ({ index: indexOf(index), records }));
     return call(protocol.produce, { acks: -1, timeoutMs, topicData: [{ topicId, partitionData }] });
@@ -69,12 +68,12 @@ export function replicatedRequests({ protocol, connection, leader, follower }: R
       return topics.length === 0;
     });
   };
-  const createTopic = async () => {
+  const createLargestTopic = async () => {
     const assignments = times(CHANGES_MAX, (partitionIndex) => ({ partitionIndex, brokerIds: [leader, follower] }));
     const topic = { name: NAME, numPartitions: -1, replicationFactor: -1, assignments, configs: [] };
     ({ topicId } = (await call(protocol.createTopics, { timeoutMs, validateOnly: false, topics: [topic] })).topics[0]!);
     // The follower creates this log last.
-    await produce(1, () => CHANGES_MAX - 1);
+    await sendProduce(1, () => CHANGES_MAX - 1);
   };
   const elect = () => {
     const topicPartitions = [{ topic: NAME, partitions: times(CHANGES_MAX, (index) => index) }];
@@ -91,9 +90,9 @@ export function replicatedRequests({ protocol, connection, leader, follower }: R
   });
   return [
     filled(protocol.createAcls, 'creations'),
-    { api: 'CreateTopics', request: ALL, send: createTopic },
-    { api: 'Produce', request: '24,980 batches for one partition', send: () => produce(PRODUCE_ENTRIES, () => 0) },
-    { api: 'Produce', request: ALL, send: () => produce(CHANGES_MAX, (index) => index) },
+    { api: 'CreateTopics', request: ALL, send: createLargestTopic },
+    { api: 'Produce', request: '24,980 batches for one partition', send: () => sendProduce(PRODUCE_ENTRIES, () => 0) },
+    { api: 'Produce', request: ALL, send: () => sendProduce(CHANGES_MAX, (index) => index) },
     { api: 'Fetch', request: ALL, send: fetch },
     { api: 'AlterPartitionReassignments', request: `${ALL} lose a replica`, send: () => reassign([leader]) },
     {

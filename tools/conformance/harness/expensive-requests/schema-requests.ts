@@ -2,9 +2,7 @@
 import type { Cluster } from '../cluster.ts';
 import { orderSchema, seedVersions } from '../seed-schemas.ts';
 import type { ExpensiveAdminRequest } from './expensive-request.ts';
-
-const times = <Item>(count: number, make: (index: number) => Item) =>
-  Array.from({ length: count }, (_, index) => make(index));
+import { times } from './times.ts';
 
 /** 10,000 subjects that reference the first of the 10,000 versions of one more subject. */
 function seed(cluster: Cluster) {

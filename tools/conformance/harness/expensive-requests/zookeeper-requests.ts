@@ -5,6 +5,7 @@ import { writeRequest } from '../clients/zookeeper/operations.ts';
 import { ZookeeperSession } from '../clients/zookeeper/session.ts';
 import { capture, expect, until } from '../process.ts';
 import type { ExpensiveRequest, RequestOptions } from './expensive-request.ts';
+import { times } from './times.ts';
 
 /** An operation of a multi, and its fields. */
 type Step = [operation: string, body: object];
@@ -17,8 +18,6 @@ const deepPath = '/d'.repeat(199);
 /** For the exceptions of docs/reference/request-costs.md: a full packet that takes about 100 ms, and a large transaction. */
 const fullPacket = { allowedMs: 250 };
 const transaction = { allowedMs: 250, tries: 1 };
-const times = <Item>(count: number, make: (index: number) => Item) =>
-  Array.from({ length: count }, (_, index) => make(index));
 const name = (index: number) => index.toString(36);
 /** Only the last entry matches the client. */
 const longAcl = times(1_000, (index) => ({

@@ -1,8 +1,9 @@
 // The finding about a migration from ZooKeeper.
 import { match } from 'node:assert/strict';
 import { startApacheZookeeper } from '../apache-zookeeper.ts';
-import { freeAddress, startGateway } from '../live-migration/gateway.ts';
+import { startGateway } from '../live-migration/gateway.ts';
 import { CONTROLLER_IDS, Operator } from '../live-migration/operator.ts';
+import { freeAddress } from '../properties.ts';
 import { startZookeeperMode } from '../zookeeper-mode.ts';
 import { OperatedCluster } from './operated-cluster.ts';
 import type { RowGroup } from './run-rows.ts';

@@ -3,10 +3,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { HealthFinding } from '@milena/proto/admin/cluster';
 import type { StartCluster } from '../case-context.ts';
 import type { Json } from '../clients/admin-messages.ts';
-import { milena, type ClusterOptions, type Cluster } from '../cluster.ts';
+import { produce } from '../clients/kcat.ts';
+import { runMilena, type ClusterOptions, type Cluster } from '../cluster.ts';
 import { adminCalls, consoleUrl, type HttpAdminCall } from '../console/admin-calls.ts';
 import { stopNode } from '../lost-quorum.ts';
-import { expect, run, until } from '../process.ts';
+import { expect, until } from '../process.ts';
 import { readProperties, writeProperties } from '../properties.ts';
 
 /** A finding of the cluster's health. */
@@ -64,7 +65,7 @@ export class OperatedCluster {
   /** Runs `milena` against this cluster, and expects an exit code. */
   async milena(args: readonly string[], code = 0) {
     const env = { MILENA_ADMIN_SERVER: this.adminServer, MILENA_BOOTSTRAP_SERVER: this.cluster.bootstrap };
-    const result = await run(process.execPath, [milena, ...args], { env, anyExit: true, timeoutMs: 2 * WITHIN_MS });
+    const result = await runMilena(args, { env, anyExit: true, timeoutMs: 2 * WITHIN_MS });
     expect(
       result.code === code,
       `milena ${args.join(' ')} exited with ${result.code}\n${result.stdout}${result.stderr}`,
@@ -119,8 +120,8 @@ export class OperatedCluster {
 
   /** Writes records of 10 kB to a partition, with acks=1. */
   produce(topic: string, count: number, partition = 0) {
-    const args = ['-b', this.cluster.bootstrap, '-P', '-t', topic, '-p', `${partition}`, '-X', 'acks=1'];
-    return run('kcat', args, { input: `${'x'.repeat(9_999)}\n`.repeat(count), timeoutMs: WITHIN_MS });
+    const lines = `${'x'.repeat(9_999)}\n`.repeat(count);
+    return produce(this.cluster.bootstrap, topic, lines, { partition, settings: ['acks=1'], timeoutMs: WITHIN_MS });
   }
 
   roleOf(id: number) {
@@ -128,9 +129,7 @@ export class OperatedCluster {
   }
 
   configOf(id: number) {
-    const { argv } = this.cluster.process(this.roleOf(id), id);
-    expect(argv.includes('--config'), `node ${id} has no process of its own`);
-    return argv[argv.indexOf('--config') + 1]!;
+    return this.cluster.configFile(this.roleOf(id), id);
   }
 
   /** Changes keys in the configuration file of a node. */

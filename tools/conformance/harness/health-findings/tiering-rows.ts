@@ -6,6 +6,7 @@ import type { Writable } from 'node:stream';
 import type { PartitionTiering } from '@milena/proto/admin/tiered_storage';
 import type { Json } from '../clients/admin-messages.ts';
 import type { CliOutputs } from '../clients/cli-outputs.ts';
+import { produce } from '../clients/kcat.ts';
 import { expect, run, until, withDetails } from '../process.ts';
 import type { S3Fault } from '../tiered-storage/s3-proxy.ts';
 import { startDirectoryStore, startS3Store, type S3Store } from '../tiered-storage/test-store.ts';
@@ -124,11 +125,11 @@ export const tieringRows: RowGroup = {
       code: 'UPLOADS_DELAYED',
       async produce(operated) {
         await operated.createTopic('pending', [[1]], TIERED);
-        const settings = ['-X', 'transactional.id=open', '-X', 'transaction.timeout.ms=300000'];
-        const args = ['-b', operated.cluster.bootstrap, '-P', '-t', 'pending', '-m', '60', ...settings];
+        const settings = ['transactional.id=open', 'transaction.timeout.ms=300000'];
+        const options = { settings, flags: ['-m', '60'], anyExit: true, timeoutMs: 4 * WITHIN_MS };
         let stdin: Writable;
         const input = (stream: Writable) => (stdin = stream).write(`${'x'.repeat(9_999)}\n`.repeat(RECORDS));
-        const producer = run('kcat', args, { input, anyExit: true, timeoutMs: 4 * WITHIN_MS });
+        const producer = produce(operated.cluster.bootstrap, 'pending', input, options);
         undo = async () => void (stdin.end(), await producer);
       },
       async remedy(operated, finding) {

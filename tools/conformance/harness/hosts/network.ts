@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
-import { expect, run, type RunOptions } from '../process.ts';
+import { capture, expect, run, type RunOptions } from '../process.ts';
 import { readPortTable } from './port-table.ts';
 
 export interface Host {
@@ -22,10 +22,10 @@ const NFT_TIMEOUT_MS = 60_000;
 
 /** What a host does with the TCP packets that a cut keeps from it. */
 const VERDICTS = {
-  drop: 'drop',
-  reject: 'reject with icmp type admin-prohibited',
+  drop: 'counter name hits drop',
+  reject: 'counter name hits reject with icmp type admin-prohibited',
   // The resets that the other side's rule sends must pass.
-  reset: 'tcp flags & rst == 0 reject with tcp reset',
+  reset: 'tcp flags & rst == 0 counter name hits reject with tcp reset',
 };
 
 /**
@@ -127,7 +127,10 @@ export async function deniedConnectionsBy(runOnHost: (command: string[]) => Prom
   return [...stdout.matchAll(/(\d+\.\d+\.\d+\.\d+) \. (\d+)/g)].map(([, from, port]) => ({ from: from!, port: port! }));
 }
 
-/** Keeps the packets of `senders` from `receivers`. Returns a function that ends the cut. */
+/**
+ * Keeps the packets of `senders` from `receivers`. Returns a function that ends the cut. That resolves to another one,
+ * which removes what is left of the cut, and returns the number of packets that it has discarded.
+ */
 export async function cutLinks({
   senders,
   receivers,
@@ -139,18 +142,29 @@ export async function cutLinks({
 }) {
   const table = `ip cut_${crypto.randomUUID().slice(0, 8)}`;
   const rule = `ip saddr ${addressesOf(senders)} ip protocol tcp ${VERDICTS[how]}`;
-  const script = `table ${table} {\n chain input {\n type filter hook input priority -10;\n ${rule}\n }\n}`;
-  const ends = receivers.map((host) => prepareNft(host, `delete table ${table}`));
+  const script = `table ${table} {\n counter hits {}\n chain input {\n type filter hook input priority -10;\n ${rule}\n }\n}`;
+  const ends = receivers.map((host) => prepareNft(host, `flush chain ${table} input`));
   await Promise.all(receivers.map((host) => nft(host, script)));
-  return () => Promise.all(ends.map((end) => end()));
+  const remove = async (host: Host) => {
+    // nft 1.0.6 crashes if one script lists and deletes a table.
+    const { stdout } = await runOn(host, ['sh', '-c', `nft list table ${table} && nft delete table ${table}`]);
+    return Number(capture(/packets (\d+)/, stdout));
+  };
+  return async () => {
+    await Promise.all(ends.map((end) => end()));
+    return async () => (await Promise.all(receivers.map(remove))).reduce((sum, count) => sum + count, 0);
+  };
 }
 
 /**
  * Makes the link of `host` slow, with a queue in which packets wait for up to 400 ms. This needs no netem, which
- * small kernels lack. Returns a function that ends the delay.
+ * small kernels lack. Returns a function that ends the delay, and returns how often a packet had to wait.
  */
 export async function delayLink(host: Host) {
   const queue = ['tbf', 'rate', '4mbit', 'burst', '16kb', 'latency', '400ms'];
   await runOn(host, ['tc', 'qdisc', 'add', 'dev', 'eth0', 'root', ...queue]);
-  return () => runOn(host, ['tc', 'qdisc', 'del', 'dev', 'eth0', 'root']);
+  return async () => {
+    const { stdout } = await runOn(host, ['sh', '-c', 'tc -s qdisc show dev eth0 && tc qdisc del dev eth0 root']);
+    return Number(capture(/overlimits (\d+)/, stdout));
+  };
 }

@@ -71,7 +71,7 @@ async function main() {
   await runTests(tests, { jobs, attempts, logDirectory: directory, report });
 }
 
-await main().catch((error) => {
+await main().catch((error: Error) => {
   console.error(`kafka-tests: ${error.message}`);
   process.exitCode = 2;
 });

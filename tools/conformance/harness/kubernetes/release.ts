@@ -9,7 +9,7 @@ const podReadyMs = 180_000;
 /** Longer than the five minutes for which Helm waits for a hook. */
 const helmMs = 330_000;
 
-const isReady = ({ metadata, status }: KubernetesObject) =>
+const isPodReady = ({ metadata, status }: KubernetesObject) =>
   metadata.deletionTimestamp === undefined &&
   status.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
 
@@ -34,7 +34,7 @@ export function releaseOf(kubernetes: Kubernetes, { name, namespace }: { name: s
       const isUpdated = ({ metadata, spec, status }: KubernetesObject) =>
         status.observedGeneration === metadata.generation && status.updatedReplicas === spec.replicas;
       const replicas = workloads.reduce((sum, { spec }) => sum + spec.replicas!, 0);
-      return workloads.every(isUpdated) && current.length === replicas && current.every(isReady);
+      return workloads.every(isUpdated) && current.length === replicas && current.every(isPodReady);
     });
   }
 

@@ -2,8 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { milena } from '../cluster.ts';
-import { run } from '../process.ts';
+import { runMilena } from '../cluster.ts';
 import { nodeAddress, type Kubernetes } from './kubernetes.ts';
 
 /**
@@ -22,7 +21,7 @@ export async function createSecrets(
     shim: { role: 'zookeeper', hosts: [`milena-shim.${domain}`] },
     registry: { role: 'registry', hosts: [`milena-registry.${domain}`] },
   };
-  const cli = (...args: string[]) => run(process.execPath, [milena, ...args]);
+  const cli = (...args: string[]) => runMilena(args);
   const secret = (name: string, stringData: Record<string, string>) => ({
     apiVersion: 'v1',
     kind: 'Secret',

@@ -1,12 +1,13 @@
 // The steps of docs/migrate/zookeeper-to-kraft.md, with the commands and config keys that the page shows.
 import { equal } from 'node:assert/strict';
-import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { CliOutputs } from '../clients/cli-outputs.ts';
-import { Cluster, milena, type ClusterProcess } from '../cluster.ts';
+import { Cluster, type ClusterProcess } from '../cluster.ts';
+import { configureNode, MILENA } from '../milena-node.ts';
+import { nodeProperties } from '../node-properties.ts';
 import { milenaExits, pageCommands, pageLines } from '../page-commands.ts';
 import { expect, until } from '../process.ts';
-import { parseProperties, readProperties, reservePort, writeProperties } from '../properties.ts';
+import { freeAddress, parseProperties, readProperties, writeProperties, type Properties } from '../properties.ts';
 import type { ZookeeperModeCluster } from '../zookeeper-mode.ts';
 import { callBroker, metadataRequest, protocol } from './kafka-calls.ts';
 
@@ -30,7 +31,7 @@ const WITHIN_MS = 120_000;
 
 const withoutZookeeper = (keys: Record<string, string>) =>
   Object.fromEntries(Object.entries(keys).filter(([key]) => !/^(zookeeper\.|broker\.id$)/.test(key)));
-const configOf = ({ argv, cwd }: ClusterProcess) => resolve(cwd, argv.at(-1)!);
+const configOf = ({ argv, cwd }: Pick<ClusterProcess, 'argv' | 'cwd'>) => resolve(cwd, argv.at(-1)!);
 
 /** Migrates `brokers`, a cluster in ZooKeeper mode. `quorum` holds the controllers of the current attempt. */
 export class Operator {
@@ -109,15 +110,12 @@ export class Operator {
     const processes = [];
     for (const [index, id] of CONTROLLER_IDS.entries()) {
       const cwd = join(this.quorum.data, `${id}`);
-      const address = controllerAddresses[index]!;
-      const argv = [process.execPath, milena, ...this.#command(/^server/)];
-      const monitor = `127.0.0.1:${await reservePort()}`;
-      const node: ClusterProcess = { role: 'controller', id, listeners: { CONTROLLER: address, monitor }, argv, cwd };
-      const own = { 'node.id': id, listeners: `CONTROLLER://${address}`, 'log.dirs': join(cwd, 'data') };
+      const argv = [...MILENA, ...this.#command(/^server/)];
+      const listeners = { CONTROLLER: controllerAddresses[index]!, monitor: await freeAddress() };
+      const own = { ...nodeProperties({ id, listeners }), 'log.dirs': join(cwd, 'data') } satisfies Properties;
       const keys = { ...this.#keys('process.roles=controller'), ...own, ...AUTHORIZER, ...controllerKeys, ...set };
-      mkdirSync(cwd, { recursive: true });
-      writeProperties(configOf(node), { ...keys, 'monitor.listeners': `HTTP://${monitor}` });
-      processes.push(node);
+      const config = configOf({ argv, cwd });
+      processes.push(configureNode({ role: 'controller', id, listeners, config, argv, cwd }, keys));
     }
     await Promise.all(processes.map(({ cwd }) => this.run(/^storage format/, { cwd })));
     this.quorum = this.#quorumOf(processes);
@@ -135,8 +133,7 @@ export class Operator {
   }
 
   async stopBroker(id: number) {
-    this.brokers.signal('broker', id, 'SIGTERM');
-    equal(await this.brokers.exited('broker', id, WITHIN_MS), 0, `broker ${id} did not shut down cleanly`);
+    equal(await this.brokers.terminate('broker', id, WITHIN_MS), 0, `broker ${id} did not shut down cleanly`);
   }
 
   startBroker(id: number, mode: BrokerMode) {
@@ -149,8 +146,7 @@ export class Operator {
     const { brokers } = this;
     await until(`broker ${id} to be ready with all replicas in sync`, WITHIN_MS, async () => {
       expect(brokers.isAlive('broker', id), `broker ${id} has exited`);
-      const readiness = await fetch(`http://${brokers.monitor('broker', id)}/readyz`).catch(() => undefined);
-      if (!readiness?.ok) return false;
+      if (!(await brokers.reportsReady('broker', id))) return false;
       const { topics } = await callBroker(
         brokers.listener('broker', id, 'PLAINTEXT'),
         protocol.metadata,
@@ -175,8 +171,7 @@ export class Operator {
     for (const id of CONTROLLER_IDS) {
       const config = configOf(this.quorum.process('controller', id));
       writeProperties(config, withoutZookeeper(readProperties(config)));
-      this.quorum.signal('controller', id, 'SIGTERM');
-      equal(await this.quorum.exited('controller', id, WITHIN_MS), 0, `controller ${id} did not shut down cleanly`);
+      equal(await this.quorum.terminate('controller', id, WITHIN_MS), 0, `controller ${id} did not shut down cleanly`);
       this.quorum.restart('controller', id);
       await this.quorum.isReady('controller', id, WITHIN_MS);
     }

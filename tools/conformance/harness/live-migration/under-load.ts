@@ -1,11 +1,11 @@
 // The setup of the live migration cases: three brokers in ZooKeeper mode with ACLs, and clients that never stop.
 import { startApacheZookeeper } from '../apache-zookeeper.ts';
 import { withDetails } from '../process.ts';
-import { reservePort } from '../properties.ts';
+import { freeAddress } from '../properties.ts';
 import { startZookeeperMode } from '../zookeeper-mode.ts';
 import { DENIED_USER_JAAS } from './denied-user.ts';
 import { createMetadataChanges } from './metadata-changes.ts';
-import { CONTROLLER_IDS, Operator, PAGE } from './operator.ts';
+import { CONTROLLER_IDS, Operator } from './operator.ts';
 import { startWorkload } from './workload.ts';
 
 /** What a scenario of `migrateUnderLoad` gets. */
@@ -48,8 +48,7 @@ export async function migrateUnderLoad(
   const set = Object.entries({ ...SHARED_KEYS, ...BROKER_KEYS, ...brokerKeys }).map((setting) => setting.join('='));
   const brokers = await startZookeeperMode({ startZookeeper, set, extraListeners: ['SASL_PLAINTEXT'] });
   const controllerAddresses = [];
-  while (controllerAddresses.length < CONTROLLER_IDS.length)
-    controllerAddresses.push(`127.0.0.1:${await reservePort()}`);
+  while (controllerAddresses.length < CONTROLLER_IDS.length) controllerAddresses.push(await freeAddress());
   const controllerKeys = { ...SHARED_KEYS, ...options.controllerKeys };
   const operator = new Operator({ brokers, controllerAddresses, controllerKeys, commandConfig });
   const changeMetadata = createMetadataChanges(brokers.bootstrap.split(','));

@@ -3,8 +3,8 @@ import { shared, startMember, type GroupMember } from '../clients/group-member.t
 import { readAll } from '../clients/kcat.ts';
 import { verifyLoad, startLoad, type LoadRow } from '../clients/load.ts';
 import { startPipeline } from '../clients/pipeline.ts';
-import { milena, type Cluster } from '../cluster.ts';
-import { expect, run, until, type RunOptions } from '../process.ts';
+import { runMilena, type Cluster } from '../cluster.ts';
+import { expect, until, type RunOptions } from '../process.ts';
 import { startDeniedUser } from './denied-user.ts';
 
 const PARTITIONS = 3;
@@ -28,8 +28,7 @@ const MEMBER = {
 };
 
 async function createTopicsAndUser({ bootstrap }: Cluster) {
-  const command = (words: string, options?: RunOptions) =>
-    run(process.execPath, [milena, ...words.split(' '), '-b', bootstrap], options);
+  const command = (words: string, options?: RunOptions) => runMilena([...words.split(' '), '-b', bootstrap], options);
   for (const topic of ['input', 'output'])
     await command(`topic create ${topic} --partitions ${PARTITIONS} --replication-factor 3`);
   await command('user set app --password-stdin', { input: CLIENT['sasl.password'] });

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { batchesIn, type StoredBatch } from '../bit-rot/segment-bytes.ts';
-import { metadataOf } from '../clients/kcat.ts';
+import { partitionsOf } from '../clients/kcat.ts';
 import { expect, until, withDetails } from '../process.ts';
 import type { LinkedClusters } from './linked-clusters.ts';
 import type { SourceKafka } from './source-kafka.ts';
@@ -25,7 +25,7 @@ export async function compareReplicas(
   topic: string,
   { isCompacted = false } = {},
 ) {
-  const { partitions } = (await metadataOf(cluster.bootstrap, topic)).topics[0]!;
+  const partitions = await partitionsOf(cluster.bootstrap, topic);
   const compare = isCompacted ? compareCompacted : compareAll;
   let identical = 0;
   for (const { partition, low } of await source.admin.fetchTopicOffsets(topic)) {

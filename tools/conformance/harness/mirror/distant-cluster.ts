@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { startCluster } from '../cluster.ts';
 import { OperatedCluster } from '../health-findings/operated-cluster.ts';
-import { readProperties, reservePort, withListener } from '../properties.ts';
+import { freeAddress, readProperties, withListener } from '../properties.ts';
 import { startSlowLink } from '../slow-link.ts';
 
 export type DistantCluster = Awaited<ReturnType<typeof startDistantCluster>>;
@@ -48,7 +48,7 @@ export async function startDistantCluster({
   const stop = () => cluster.stop().finally(() => links.forEach((link) => link.close()));
   try {
     for (const id of ids) {
-      const address = `127.0.0.1:${await reservePort()}`;
+      const address = await freeAddress();
       const link = await startSlowLink(address, latencyMs, host);
       links.push(link);
       const listener = { name: 'DISTANT', protocol: 'PLAINTEXT', address, advertised: link.address };

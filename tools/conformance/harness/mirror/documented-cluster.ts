@@ -3,9 +3,9 @@
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CliOutput } from '../clients/cli-outputs.ts';
-import { milena, startCluster } from '../cluster.ts';
+import { runMilena, startCluster } from '../cluster.ts';
 import { pageLines } from '../page-commands.ts';
-import { run, until } from '../process.ts';
+import { until } from '../process.ts';
 import { readProperties, writeProperties } from '../properties.ts';
 import { temporaryDirectory } from '../temporary-directory.ts';
 
@@ -52,7 +52,7 @@ export async function startDocumentedCluster(name: string, directory: string) {
   });
   const env = { XDG_CONFIG_HOME: directory };
   const cli = async (profile: string, args: readonly string[], input?: string) =>
-    (await run(process.execPath, [milena, ...args, '--profile', profile], { env, input })).stdout;
+    (await runMilena([...args, '--profile', profile], { env, input })).stdout;
   const json = async <const Args extends readonly string[]>(...args: Args): Promise<CliOutput<Args>> =>
     JSON.parse(await cli(name, [...args, '-o', 'json']));
   return {

@@ -4,10 +4,10 @@ import { randomUUID } from 'node:crypto';
 import kafkajs, { type AclEntry } from 'kafkajs';
 import { startApacheKafka } from '../apache-kafka.ts';
 import { startApacheZookeeper } from '../apache-zookeeper.ts';
-import { milena } from '../cluster.ts';
+import { runMilena } from '../cluster.ts';
 import { kafka2ClassPath, kafka3ClassPath, kafkaClassPath } from '../prerequisites.ts';
 import { run, until } from '../process.ts';
-import { reservePort, withListener, writeProperties } from '../properties.ts';
+import { freeAddress, withListener, writeProperties } from '../properties.ts';
 import { kafkajsClient } from '../secured/kafka-clients.ts';
 import { makeSecurityDirectory } from '../secured/security-directory.ts';
 
@@ -77,7 +77,7 @@ export async function startSourceKafka({
     const zookeeper = hasZookeeper ? await startApacheZookeeper() : undefined;
     cleanUps.push(() => zookeeper?.stop());
     const secureAddresses: string[] = [];
-    while (secureAddresses.length < brokers) secureAddresses.push(`127.0.0.1:${await reservePort()}`);
+    while (secureAddresses.length < brokers) secureAddresses.push(await freeAddress());
     const keystore = await issueKeystore(security);
     const kafka = await startApacheKafka({
       nodes: brokers,
@@ -165,7 +165,7 @@ function describeSource({
   });
   // The environment may hold the credentials for a secured Milena cluster.
   const cli = (args: string[], input?: string, bootstrap = kafka.address) =>
-    run(process.execPath, [milena, ...args, '-b', bootstrap], { input, env: { MILENA_COMMAND_CONFIG: '' } });
+    runMilena([...args, '-b', bootstrap], { input, env: { MILENA_COMMAND_CONFIG: '' } });
   return {
     /** The plaintext listeners. */
     bootstrap: kafka.address,

@@ -66,7 +66,7 @@ const patterns = {
 export function specialRequests(
   existing: ExistingTopic,
 ): Record<string, { title: string; values: () => FieldValues }[]> {
-  const produce = (count: number, records: () => Buffer) => () => ({
+  const produceValues = (count: number, records: () => Buffer) => () => ({
     topicData: [{ ...existing, partitionData: new Array<object>(count).fill({ index: 0, records: records() }) }],
   });
   const withPatterns = (field: string) =>
@@ -78,13 +78,16 @@ export function specialRequests(
   const streamsTopic = { name: 'repartition', partitions: 2 ** 31 - 1, replicationFactor: 1, topicConfigs: [] };
   return {
     Produce: [
-      { title: '50 batches of 1 MB of empty records', values: produce(50, () => tinyRecords(BATCH_BYTES)) },
+      { title: '50 batches of 1 MB of empty records', values: produceValues(50, () => tinyRecords(BATCH_BYTES)) },
       {
         title: '1 MB of records with invalid timestamps, 20 times',
-        values: produce(20, () => tinyRecords(BATCH_BYTES, { firstTimestamp: 2 ** 52 })),
+        values: produceValues(20, () => tinyRecords(BATCH_BYTES, { firstTimestamp: 2 ** 52 })),
       },
-      { title: '500 batches that decompress to 127 KiB', values: produce(500, () => emptyHeaders(127 * 1024)) },
-      { title: 'a batch that decompresses to 63 MiB', values: produce(1, () => emptyHeaders(DECOMPRESSED_BYTES)) },
+      { title: '500 batches that decompress to 127 KiB', values: produceValues(500, () => emptyHeaders(127 * 1024)) },
+      {
+        title: 'a batch that decompresses to 63 MiB',
+        values: produceValues(1, () => emptyHeaders(DECOMPRESSED_BYTES)),
+      },
     ],
     ListTransactions: withPatterns('transactionalIdPattern'),
     ConsumerGroupHeartbeat: [

@@ -15,7 +15,7 @@ export async function expectRejection(
     actual !== undefined && expected.test(actual),
     `${attempt} should fail with ${expected}, but got ${actual ?? 'no error'}`,
   );
-  await until(`${noted} in the audit log`, 5_000, () => noted.test(audit().slice(before))).catch((error) => {
+  await until(`${noted} in the audit log`, 5_000, () => noted.test(audit().slice(before))).catch((error: Error) => {
     throw new Error(`${error.message}\n${audit().slice(before)}`);
   });
 }

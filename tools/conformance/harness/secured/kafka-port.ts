@@ -68,7 +68,7 @@ export async function waysIn({
 export async function everyClient({ ways }: SecurityFixture) {
   for (const [name, client] of Object.entries(kafkaClients))
     for (const [way, login] of Object.entries(ways))
-      await client(login).catch((error) => expect(false, `${name} with ${way}: ${error.message}`));
+      await client(login).catch((error: Error) => expect(false, `${name} with ${way}: ${error.message}`));
 }
 
 export async function wrongSecrets(fixture: SecurityFixture) {

@@ -4,11 +4,14 @@ The one argument is JSON: `seconds`, and `logins`, which maps a name to the sett
 """
 import json
 import os
+import random
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 from confluent_kafka import Consumer, Producer, TopicPartition
+
+random.seed(os.environ.get("CONFORMANCE_SEED", "1"))
 
 RECORD_BYTES = 1_000_000
 SMALL_RECORDS = 5_000
@@ -64,10 +67,10 @@ def run(login):
             report["consumed"] += 1
 
     # librdkafka batches these into requests of about 1 MB.
-    round_trip([os.urandom(1_000) for _ in range(SMALL_RECORDS)])
+    round_trip([random.randbytes(1_000) for _ in range(SMALL_RECORDS)])
     end = time.monotonic() + options["seconds"]
     while time.monotonic() < end and not report["errors"]:
-        round_trip([os.urandom(RECORD_BYTES)])
+        round_trip([random.randbytes(RECORD_BYTES)])
         time.sleep(1)
     consumer.close()
     return report | {"errors": report["errors"][:3], "connects": connects}

@@ -2,7 +2,7 @@
 // `security/authentication`.
 import { createPrivateKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { milena } from '../cluster.ts';
+import { runMilena } from '../cluster.ts';
 import { capture, expect, run, until } from '../process.ts';
 import type { Properties } from '../properties.ts';
 import { javaTool } from './kafka-clients.ts';
@@ -71,7 +71,7 @@ export async function secretsByRequests({ node, directory, ways, canary, seen }:
 
 export async function nothingLeaked(fixture: SecurityFixture) {
   const { node, directory, issuer, canary, canaries, seen, audit } = fixture;
-  const command = async (...args: string[]) => (await run(process.execPath, [milena, ...args])).stdout;
+  const command = async (...args: string[]) => (await runMilena(args)).stdout;
   for (const secret of [directory.admin['sasl.password']!, ...issuer.issued.map((token) => token.slice(-40))])
     canary(secret);
   await until('traces of the gateway', 20_000, () => seen.traces.includes('CreateAcl'));

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { setDefaultCACertificates } from 'node:tls';
 import kafkajs from 'kafkajs';
 import { metadataOf } from '../clients/kcat.ts';
-import { milena, startCluster, type ClusterOptions, type Cluster } from '../cluster.ts';
-import { run, until } from '../process.ts';
+import { runMilena, startCluster, type ClusterOptions, type Cluster } from '../cluster.ts';
+import { until } from '../process.ts';
 import { readProperties, writeProperties } from '../properties.ts';
 import { fetchFrom } from './client-security.ts';
 import { kafkajsClient } from './kafka-clients.ts';
@@ -86,14 +86,14 @@ async function createAcls(bootstrap: string, file: SecurityFile) {
 async function allowSubjects(cluster: Cluster, file: SecurityFile) {
   const gateway = cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC');
   const asAdmin = ['--admin-server', gateway, '--command-config', file('admin.properties')];
-  await run(process.execPath, [milena, 'acl', 'allow', USER, 'ALL', 'subject', '*', ...asAdmin]);
+  await runMilena(['acl', 'allow', USER, 'ALL', 'subject', '*', ...asAdmin]);
 }
 
 /** Creates the user as the administrator, and returns its password. */
 async function createUser(bootstrap: string, file: SecurityFile) {
   const password = randomUUID();
   const asAdmin = ['-b', bootstrap, '--command-config', file('admin.properties')];
-  await run(process.execPath, [milena, 'user', 'set', USER, '--password-stdin', ...asAdmin], { input: password });
+  await runMilena(['user', 'set', USER, '--password-stdin', ...asAdmin], { input: password });
   return password;
 }
 

@@ -1,35 +1,34 @@
 // The node of `milena init` on free ports, with one more listener, MTLS, for clients with certificates.
 import { rmSync } from 'node:fs';
-import { Cluster, milena, root, type ClusterProcess } from '../cluster.ts';
-import { run, until, type RunOptions } from '../process.ts';
-import { reservePort, writeProperties, type Properties } from '../properties.ts';
+import { Cluster, runMilena } from '../cluster.ts';
+import { configureNode, formatNode } from '../milena-node.ts';
+import { listenersText } from '../node-properties.ts';
+import { until, type RunOptions } from '../process.ts';
+import { freeAddress, type Properties } from '../properties.ts';
 import type { SecurityDirectory } from './security-directory.ts';
 
-const reserveAddress = async () => `127.0.0.1:${await reservePort()}`;
-
 const reserveAddresses = async () => ({
-  CLIENTS: await reserveAddress(),
-  MTLS: await reserveAddress(),
-  CONTROLLER: await reserveAddress(),
-  INTERNAL: await reserveAddress(),
-  GRPC: await reserveAddress(),
-  HTTP: await reserveAddress(),
-  ZOOKEEPER: await reserveAddress(),
-  HEALTH: await reserveAddress(),
-  SCHEMAS: await reserveAddress(),
-  REGISTRY: await reserveAddress(),
-  MONITOR: await reserveAddress(),
+  CLIENTS: await freeAddress(),
+  MTLS: await freeAddress(),
+  CONTROLLER: await freeAddress(),
+  INTERNAL: await freeAddress(),
+  GRPC: await freeAddress(),
+  HTTP: await freeAddress(),
+  ZOOKEEPER: await freeAddress(),
+  HEALTH: await freeAddress(),
+  SCHEMAS: await freeAddress(),
+  REGISTRY: await freeAddress(),
+  MONITOR: await freeAddress(),
 });
 
 type Addresses = Awaited<ReturnType<typeof reserveAddresses>>;
 
-function configuration({ keys }: SecurityDirectory, at: Addresses): Properties {
-  const text = (...some: (keyof Addresses)[]) => some.map((name) => `${name}://${at[name]}`).join();
+function configuration({ keys }: SecurityDirectory, at: Addresses, registry: boolean): Properties {
+  const text = (...some: (keyof Addresses)[]) => listenersText(at, some);
   const listeners = text('CLIENTS', 'MTLS', 'CONTROLLER', 'INTERNAL');
   return {
     ...keys,
-    // A registry adds a topic, so a case that wants one sets the roles itself.
-    'process.roles': keys['process.roles']!.replace(',registry', ''),
+    ...(!registry && { 'process.roles': keys['process.roles']!.replace(',registry', '') }),
     listeners,
     'advertised.listeners': listeners,
     'admin.listeners': text('GRPC', 'HTTP'),
@@ -45,24 +44,22 @@ function configuration({ keys }: SecurityDirectory, at: Addresses): Properties {
 
 /**
  * Starts the node. `at` has each listener's address and `log` the node's output; `admin` runs the CLI as administrator.
+ * The schema registry runs only with `registry`, because it adds a topic.
  */
 export async function startSecuredNode(
   directory: SecurityDirectory,
-  { set = {}, env = {} }: { set?: Properties; env?: NodeJS.ProcessEnv } = {},
+  { set = {}, env = {}, registry = false }: { set?: Properties; env?: NodeJS.ProcessEnv; registry?: boolean } = {},
 ) {
   const at = await reserveAddresses();
   const config = directory.file('server.properties');
   const data = directory.file('data');
-  writeProperties(config, { ...configuration(directory, at), ...set });
+  const properties = { ...configuration(directory, at, registry), ...set };
+  const processes = [configureNode({ role: 'broker', id: 1, listeners: {}, config }, properties)];
   // Format again, because the initial voter now has a different port.
   rmSync(data, { recursive: true, force: true });
   const first = `SCRAM-SHA-512=[name=admin,password=${directory.admin['sasl.password']}]`;
-  const format = ['--cluster-id', 'MkU3OEVBNTcwNTJENDM2Qg', '--config', config, '--standalone', '--add-scram', first];
-  await run(process.execPath, [milena, 'storage', 'format', ...format]);
+  await formatNode(config, { clusterId: 'MkU3OEVBNTcwNTJENDM2Qg', flags: ['--standalone', '--add-scram', first] });
 
-  const processes: ClusterProcess[] = [
-    { role: 'broker', id: 1, listeners: {}, argv: [process.execPath, milena, 'server', '--config', config], cwd: root },
-  ];
   const log = (chunk: Buffer): string => (node.log += chunk);
   const cluster = new Cluster({
     ready: { bootstrap: at.CLIENTS, processes },
@@ -73,7 +70,7 @@ export async function startSecuredNode(
   });
   const asAdmin = ['-b', at.CLIENTS, '--command-config', directory.file('admin.properties')];
   const admin = async (words: string, options?: RunOptions) =>
-    (await run(process.execPath, [milena, ...words.split(' '), ...asAdmin], options)).stdout.trim();
+    (await runMilena([...words.split(' '), ...asAdmin], options)).stdout.trim();
   const node = { at, log: '', admin, pid: cluster.restart('broker', 1).pid!, stop: () => cluster.stop() };
   await until('the node to serve', 30_000, () => node.log.includes('broker started')).catch(async (error) => {
     await node.stop();

@@ -1,15 +1,14 @@
 // Runs `milena init` in a temporary directory.
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { milena } from '../cluster.ts';
-import { run } from '../process.ts';
+import { runMilena } from '../cluster.ts';
 import { readProperties } from '../properties.ts';
 import { temporaryDirectory } from '../temporary-directory.ts';
 
 export async function makeSecurityDirectory() {
   const directory = temporaryDirectory('milena-secured');
   const file = (name: string) => join(directory, name);
-  await run(process.execPath, [milena, 'init', directory]);
+  await runMilena(['init', directory]);
   const keys = readProperties(file('server.properties'));
   return {
     file,
@@ -19,8 +18,7 @@ export async function makeSecurityDirectory() {
     /** librdkafka settings that authenticate as the administrator. */
     admin: readProperties(file('admin.kcat.conf')),
     /** Issues a certificate and returns the path of its file. */
-    certificate: async (...args: string[]) =>
-      (await run(process.execPath, [milena, 'certificate', directory, ...args])).stdout.trim(),
+    certificate: async (...args: string[]) => (await runMilena(['certificate', directory, ...args])).stdout.trim(),
     remove: () => rmSync(directory, { recursive: true, force: true }),
   };
 }

@@ -26,8 +26,7 @@ const filesOf = (directory: string) =>
 /** Restarts the controller, so that it alone writes a snapshot of all metadata. */
 async function snapshotController(stored: StoredCluster) {
   const { cluster } = stored;
-  cluster.signal('controller', 101, 'SIGTERM');
-  await cluster.exited('controller', 101, WITHIN_MS);
+  await cluster.terminate('controller', 101, WITHIN_MS);
   cluster.restart('controller', 101, ['--set', 'metadata.log.max.record.bytes.between.snapshots=1']);
   const files = () => filesOf(join(cluster.data, 'controller-101'));
   await until('a snapshot of epoch 2', WITHIN_MS, () => files().some((path) => /-0+2\.checkpoint$/.test(path)));
@@ -37,8 +36,7 @@ async function stopNodes({ cluster }: StoredCluster) {
   await cluster.kill9('broker', 2);
   cluster.dev!.kill('SIGTERM');
   await until('the nodes to stop', WITHIN_MS, () => cluster.dev!.exitCode !== null);
-  cluster.signal('controller', 101, 'SIGTERM');
-  await cluster.exited('controller', 101, WITHIN_MS);
+  await cluster.terminate('controller', 101, WITHIN_MS);
 }
 
 async function writeArchive(data: string, archive: string) {

@@ -1,6 +1,6 @@
 // The cluster that writes or reads a stored data directory, with the clients that the areas use.
 import { join } from 'node:path';
-import { milena, root, startCluster, type ClusterOptions, type Cluster } from '../cluster.ts';
+import { root, runMilena, startCluster, type ClusterOptions, type Cluster } from '../cluster.ts';
 import { recordBatch, type BatchHeader, type BatchRecord } from '../differential/kafka-protocol/record-batch.ts';
 import { RecordingKafkaClient } from '../differential/kafka-protocol/recording-kafka-client.ts';
 import { recordsTo } from '../differential/kafka-protocol/topics.ts';
@@ -43,7 +43,7 @@ export const newDirectory = () => temporaryDirectory('milena-stored');
 /** Counts the records in the metadata log of a stopped cluster by their type. */
 export async function metadataRecordTypes(data: string) {
   const dump = ['metadata', 'dump', join(data, 'controller-101'), '-o', 'ndjson'];
-  const { stdout } = await run(process.execPath, [milena, ...dump]);
+  const { stdout } = await runMilena(dump);
   const records = stdout
     .trim()
     .split('\n')
@@ -81,7 +81,7 @@ export class StoredCluster {
       MILENA_BOOTSTRAP_SERVER: this.cluster.listener('broker', 1, 'PLAINTEXT'),
       MILENA_ADMIN_SERVER: this.cluster.listener('gateway', 201, 'GRPC'),
     };
-    return (await run(process.execPath, [milena, ...line.split(' ')], { env, input })).stdout;
+    return (await runMilena(line.split(' '), { env, input })).stdout;
   }
 
   /** Sends a request to broker 1, and throws unless all error codes of the response are 0 or `expected`. */

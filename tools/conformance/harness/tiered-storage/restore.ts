@@ -3,8 +3,8 @@ import { deepStrictEqual, equal, match } from 'node:assert/strict';
 import { join } from 'node:path';
 import kafkajs, { type Admin } from 'kafkajs';
 import type { CliOutputs } from '../clients/cli-outputs.ts';
-import { produceLines, readAll } from '../clients/kcat.ts';
-import { milena, type Cluster } from '../cluster.ts';
+import { produce, produceLines, readAll } from '../clients/kcat.ts';
+import { runMilena, type Cluster } from '../cluster.ts';
 import { expect, run, until, type RunOptions } from '../process.ts';
 import { writeProperties } from '../properties.ts';
 import { registryCalls } from '../schema-registry.ts';
@@ -26,7 +26,7 @@ export function administer(cluster: Cluster, args: readonly string[], options: R
     MILENA_ADMIN_SERVER: cluster.listener('gateway', cluster.ids('gateway')[0]!, 'GRPC'),
     ...(clientCredentials() && { MILENA_COMMAND_CONFIG: join(cluster.data, 'security', 'admin.properties') }),
   };
-  return run(process.execPath, [milena, ...args], { timeoutMs: 180_000, env, ...options });
+  return runMilena(args, { timeoutMs: 180_000, env, ...options });
 }
 
 /** Runs `milena restore` with these options, and returns its report. */
@@ -92,8 +92,10 @@ export async function populateAndBackUp(source: Cluster, topic: string) {
 
     const [committed] = await withAdmin(cluster, (admin) => admin.fetchOffsets({ groupId: 'ahead', topics: [topic] }));
     equal(committed!.partitions.find(({ partition }) => partition === 0)!.offset, `${end}`);
-    const produce = ['-P', '-b', cluster.bootstrap, '-t', topic, '-p', '0', '-X', 'enable.idempotence=true'];
-    await run('kcat', produce, { input: 'after the restore\n' });
+    await produce(cluster.bootstrap, topic, 'after the restore\n', {
+      partition: 0,
+      settings: ['enable.idempotence=true'],
+    });
     // The leader may first have written the markers of transactions that were open at the remote end.
     const resumed = await resumedOffset(cluster, 'ahead', topic);
     expect(resumed >= end && resumed <= end + 3, `the group resumed at offset ${resumed} instead of ${end}`);

@@ -2,7 +2,7 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CliOutputs } from '../clients/cli-outputs.ts';
-import { metadataOf } from '../clients/kcat.ts';
+import { partitionsOf } from '../clients/kcat.ts';
 import { WITHIN_MS, type OperatedCluster } from '../health-findings/operated-cluster.ts';
 import { until, withDetails } from '../process.ts';
 import { temporaryDirectory } from '../temporary-directory.ts';
@@ -22,8 +22,7 @@ export async function electFirst(operated: OperatedCluster, topic: string, repli
   await operated.milena(['topic', 'reassign', topic, `0=${replicas}`, '--wait']);
   await operated.milena(['topic', 'elect-leader', topic]);
   await until(`broker ${replicas[0]} to lead ${topic}`, WITHIN_MS, async () => {
-    const { topics } = await metadataOf(operated.cluster.bootstrap, topic);
-    return topics[0]!.partitions[0]!.leader === replicas[0];
+    return (await partitionsOf(operated.cluster.bootstrap, topic))[0]!.leader === replicas[0];
   });
 }
 

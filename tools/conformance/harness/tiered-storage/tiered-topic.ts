@@ -2,7 +2,7 @@
 import { globSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { produceLines, readAll } from '../clients/kcat.ts';
-import { milenaJson, type Cluster } from '../cluster.ts';
+import { createTopic, milenaJson, type Cluster } from '../cluster.ts';
 import { expect, until } from '../process.ts';
 import type { TestStore } from './test-store.ts';
 
@@ -19,14 +19,11 @@ export async function createTieredTopic(
   { partitions = 1, configs = {} }: { partitions?: number; configs?: Record<string, string | number> } = {},
 ) {
   const all = { 'remote.storage.enable': true, 'segment.bytes': MIB, 'local.retention.bytes': 1, ...configs };
-  const shape = [
-    '--partitions',
-    `${partitions}`,
-    '--replication-factor',
-    `${Math.min(3, cluster.ids('broker').length)}`,
-  ];
-  const options = Object.entries(all).flatMap(([key, value]) => ['--config', `${key}=${value}`]);
-  await milenaJson('topic', 'create', topic, ...shape, ...options, '-b', cluster.bootstrap);
+  await createTopic(cluster.bootstrap, topic, {
+    partitions,
+    replicas: Math.min(3, cluster.ids('broker').length),
+    configs: Object.entries(all).map(([key, value]) => `${key}=${value}`),
+  });
 }
 
 /** The bytes of a topic's segment files on the broker that has most of them, including files that await deletion. */

@@ -5,13 +5,15 @@ the program prints `committed`, `aborted`, or `unknown` if the producer failed b
 """
 import json
 import os
+import random
 import sys
 
 from confluent_kafka import KafkaException, Producer
 
 bootstrap, topic, transactional_id = sys.argv[1:4]
 partitions, record_bytes = map(int, sys.argv[4:6])
-VALUES = [os.urandom(record_bytes // 2).hex().encode() for _ in range(97)]
+random.seed(os.environ.get("CONFORMANCE_SEED", "1") + transactional_id)
+VALUES = [random.randbytes(record_bytes // 2).hex().encode() for _ in range(97)]
 
 
 def retry(call):

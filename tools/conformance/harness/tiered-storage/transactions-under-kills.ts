@@ -60,8 +60,7 @@ async function killBrokers(cluster: Cluster, isOver: () => boolean) {
   let kills = 0;
   for (await delay(3_000); !isOver(); await delay(2_000)) {
     const id = ids[kills++ % ids.length]!;
-    await cluster.kill9('broker', id);
-    cluster.restart('broker', id);
+    await cluster.killAndRestart('broker', id);
     await cluster.inEveryIsr(TOPIC, id, BACK_WITHIN_MS);
   }
   return kills;

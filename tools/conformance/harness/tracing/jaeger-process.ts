@@ -2,7 +2,7 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { run } from '../process.ts';
-import { reservePort } from '../properties.ts';
+import { freeAddress } from '../properties.ts';
 import { startV1Proxy } from './jaeger-v1-proxy.ts';
 
 /** The number of traces after which Jaeger drops the oldest. */
@@ -36,8 +36,6 @@ export interface JaegerProcess {
   protocol: string;
   kill: () => void;
 }
-
-const freeAddress = async () => `127.0.0.1:${await reservePort()}`;
 
 const start = (command: string, args: string[]) =>
   spawn(command, args, {

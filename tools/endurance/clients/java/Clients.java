@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Runs the Java clients of workload.ts, each in a thread: {@code Clients WORKLOAD.json}. It prints their history, and reads
- * the commands "pause-ms N", "stop-writing" and "audit" from stdin.
+ * the commands "pause-ms N", "bulk-limit N", "stop-writing" and "audit" from stdin.
  */
 public class Clients {
     /** A client. An exception ends one round, and the next round follows after a pause. */
@@ -18,6 +18,8 @@ public class Clients {
 
     static JsonNode workload;
     static volatile boolean isWriting = true;
+    /** The bulk producer sends only records with a lower sequence number. It is 0 until the groups have read some. */
+    static volatile long bulkLimit;
     private static volatile long pauseMs;
 
     public static void main(String[] args) throws Exception {
@@ -33,6 +35,7 @@ public class Clients {
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in));
         for (String command = commands.readLine(); command != null; command = commands.readLine()) {
             if (command.startsWith("pause-ms ")) pauseMs = Long.parseLong(command.split(" ")[1]);
+            if (command.startsWith("bulk-limit ")) bulkLimit = Long.parseLong(command.split(" ")[1]);
             if (command.equals("stop-writing")) isWriting = false;
             if (command.equals("audit")) Audit.run();
         }

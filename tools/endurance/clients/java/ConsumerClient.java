@@ -21,6 +21,7 @@ class ConsumerClient implements Clients.Client {
         settings.put("group.id", definition.get("group").asText());
         settings.put("group.protocol", definition.get("protocol").asText());
         settings.put("max.poll.records", "5000");
+        if (definition.has("fetchBytes")) settings.put("max.partition.fetch.bytes", definition.get("fetchBytes").asText());
         KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(settings);
         consumer.subscribe(Clients.topicsOf(definition));
         return consumer;

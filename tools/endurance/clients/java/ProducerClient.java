@@ -5,9 +5,11 @@ import java.util.Random;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Sends a few records in each round, to the partitions in turn. */
+/** Sends a few records in each round, or as many as a constant rate needs, to the partitions in turn. */
 class ProducerClient implements Clients.Client {
     private static final int RECORDS_PER_ROUND = 6;
+    /** A bulk producer that was held up for longer than this does not make up for the rest of the time. */
+    private static final long CATCH_UP_MS_MAX = 5_000;
     /** Random letters, which gzip and zstd compress to half their size, and snappy and lz4 hardly at all. */
     private static final byte[] LETTERS = new byte[2_000_000];
 
@@ -20,7 +22,10 @@ class ProducerClient implements Clients.Client {
     private final String name;
     private final String topic;
     private final boolean isLarge;
+    /** {@code BULK} of workload.ts, or null. */
+    private final JsonNode bulk;
     private final KafkaProducer<byte[], byte[]> producer;
+    private long lastRoundAt = System.currentTimeMillis();
     private long sequence = 0;
     private boolean isFlushed = false;
 
@@ -32,18 +37,32 @@ class ProducerClient implements Clients.Client {
         settings.put("compression.type", definition.get("codec").asText());
         settings.put("acks", definition.get("acks").asText());
         settings.put("enable.idempotence", definition.get("acks").asText().equals("all"));
+        bulk = definition.get("bulk");
+        if (bulk != null) {
+            settings.put("batch.size", "524288");
+            // An outage fills the buffer, and send() then waits for as long as a record may take.
+            settings.put("max.block.ms", settings.get("delivery.timeout.ms"));
+        }
         producer = new KafkaProducer<>(settings);
     }
 
     @Override
     public void round() {
         if (Clients.isWriting) {
-            for (int count = 0; count < RECORDS_PER_ROUND; count++) send(sequence++);
+            for (long left = bulk == null ? RECORDS_PER_ROUND : bulkRecordsDue(); left > 0; left--) send(sequence++);
         } else if (!isFlushed) {
             producer.flush();
             isFlushed = true;
             History.print(History.entry("flushed", name));
         }
+    }
+
+    private long bulkRecordsDue() {
+        long now = System.currentTimeMillis();
+        long bytes = Math.min(now - lastRoundAt, CATCH_UP_MS_MAX) * bulk.get("bytesPerSecond").asLong() / 1000;
+        lastRoundAt = now;
+        long limit = Math.max(Clients.bulkLimit, bulk.get("leadRecords").asLong());
+        return Math.min(Math.round(bytes / bulk.get("recordBytes").asDouble()), limit - sequence);
     }
 
     private void send(long number) {
@@ -68,6 +87,7 @@ class ProducerClient implements Clients.Client {
 
     /** Each order of magnitude is equally likely. A large producer also sends 1 MB about twice a minute. */
     private int size(long number) {
+        if (bulk != null) return bulk.get("recordBytes").asInt();
         if (isLarge && number % 401 == name.length() * 11L) return 1_000_000;
         return (int) (10 * Math.pow(isLarge ? 2_000 : 200, random.nextDouble()));
     }

@@ -8,16 +8,14 @@ export const before: BeforeHooks = {
   // A broker finds the stray directories of earlier runs when it starts.
   async ListStrayDirectories({ cluster, call }) {
     const { logDirectories } = await call('BrokerService/ListLogDirectories', { parent: 'brokers/4' });
-    cluster.signal('broker', 4, 'SIGTERM');
-    await cluster.exited('broker', 4, 60_000);
+    await cluster.terminate('broker', 4, 60_000);
     mkdirSync(join(logDirectories![0]!.path!, 'orders-0.5f0c1e7a9b3d4c2e8a6f1b0d7c9e3a42-stray'));
     cluster.restart('broker', 4);
     await cluster.isReady('broker', 4, 90_000);
   },
   // UnregisterBroker is for a broker that has stopped, so broker 4 is stopped for it and started again afterwards.
   async UnregisterBroker({ cluster }) {
-    cluster.signal('broker', 4, 'SIGTERM');
-    await cluster.exited('broker', 4, 60_000);
+    await cluster.terminate('broker', 4, 60_000);
   },
 };
 

@@ -1,4 +1,4 @@
-import { milenaJson, startCluster } from '../../cluster.ts';
+import { createTopic, startCluster } from '../../cluster.ts';
 import { until } from '../../process.ts';
 import type { AfterHooks, SectionContext } from '../run-section.ts';
 
@@ -7,7 +7,7 @@ const topics = ['clicks', 'views'];
 export async function setUp({ substitute, defer }: SectionContext) {
   const source = await startCluster({ controllers: 1, brokers: 1 });
   defer(() => source.stop());
-  for (const topic of topics) await milenaJson('topic', 'create', topic, '-b', source.bootstrap);
+  for (const topic of topics) await createTopic(source.bootstrap, topic);
   substitute('kafka-1:9092', source.bootstrap);
 }
 

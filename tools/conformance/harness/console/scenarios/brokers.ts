@@ -1,5 +1,6 @@
 // The brokers: their views, a balance that is cancelled and one that completes, a decommission, and maintenance mode.
-import { expect, run as runCommand } from '../../process.ts';
+import { produce } from '../../clients/kcat.ts';
+import { expect } from '../../process.ts';
 import type { Scenario } from '../run-scenarios.ts';
 
 const TOPIC = 'brokers-skewed';
@@ -14,9 +15,8 @@ export async function run(scenario: Scenario) {
   const assignments = [0, 1, 2].map(() => ({ replicaIds: [1] }));
   await admin('TopicService/CreateTopic', { topic: { name: `topics/${TOPIC}` }, assignments });
   // With this much data and this throttle, no move completes before the scenario removes the throttle.
-  const options = { input: `${'x'.repeat(999)}\n`.repeat(5_000) };
-  for (const partition of ['0', '1', '2'])
-    await runCommand('kcat', ['-P', '-b', cluster.bootstrap, '-t', TOPIC, '-p', partition], options);
+  const lines = `${'x'.repeat(999)}\n`.repeat(5_000);
+  for (const partition of [0, 1, 2]) await produce(cluster.bootstrap, TOPIC, lines, { partition });
   await admin('BrokerService/UpdateBrokerConfigs', { name: 'brokers/default', set: { [THROTTLE]: '1024' } });
   await views(scenario);
   await decommission(scenario);

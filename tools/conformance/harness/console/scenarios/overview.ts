@@ -1,5 +1,6 @@
 // The first page: health with and without a finding, the throughput of a producer, and a log level.
-import { expect, run as runCommand, until } from '../../process.ts';
+import { produce } from '../../clients/kcat.ts';
+import { expect, until } from '../../process.ts';
 import type { Scenario } from '../run-scenarios.ts';
 
 export async function run({ page, visit, check, openDialog, submitDialog, admin, cluster }: Scenario) {
@@ -13,8 +14,7 @@ export async function run({ page, visit, check, openDialog, submitDialog, admin,
   const busyTopic = page.getByRole('grid', { name: 'Busiest topics' }).getByRole('link', { name: 'overview-busy' });
   const recordRate = page.getByRole('group', { name: 'Records per second' }).getByText(/[1-9][\d.,]*\/s/);
   await until('the page to show the producer', 60_000, async () => {
-    const options = { input: 'record\n'.repeat(100) };
-    await runCommand('kcat', ['-P', '-b', cluster.bootstrap, '-t', 'overview-busy'], options);
+    await produce(cluster.bootstrap, 'overview-busy', 'record\n'.repeat(100));
     return (await busyTopic.isVisible()) && (await recordRate.isVisible());
   });
   await admin('TopicService/DeleteTopic', { name: 'topics/overview-busy' });

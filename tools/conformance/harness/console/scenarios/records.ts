@@ -1,6 +1,7 @@
 // The record browser at its limits: many partitions, paging in both directions, a large record, an offline partition.
 import type { Page } from 'playwright-core';
-import { milena } from '../../cluster.ts';
+import { produce } from '../../clients/kcat.ts';
+import { createTopic, milena } from '../../cluster.ts';
 import { expect, run as runCommand, until } from '../../process.ts';
 import type { Scenario } from '../run-scenarios.ts';
 
@@ -71,22 +72,12 @@ async function pageBothWays({ page, visit, check, admin }: Scenario) {
 
 async function largeRecord({ page, visit, check, openDialog, admin, cluster }: Scenario) {
   const topic = 'records-large';
-  const create = ['topic', 'create', topic, '-b', cluster.bootstrap, '--config', 'max.message.bytes=4MiB'];
-  await runCommand(process.execPath, [milena, ...create]);
-  const produce = [
-    '-P',
-    '-b',
-    cluster.bootstrap,
-    '-t',
-    topic,
-    '-p',
-    '0',
-    '-k',
-    'big-key',
-    '-X',
-    'message.max.bytes=4000000',
-  ];
-  await runCommand('kcat', produce, { input: 'beginning'.padEnd(3 * 2 ** 20, '.') });
+  await createTopic(cluster.bootstrap, topic, { configs: ['max.message.bytes=4MiB'] });
+  await produce(cluster.bootstrap, topic, 'beginning'.padEnd(3 * 2 ** 20, '.'), {
+    partition: 0,
+    settings: ['message.max.bytes=4000000'],
+    flags: ['-k', 'big-key'],
+  });
   await visit(`/topics/${topic}`);
   await page.getByRole('gridcell', { name: 'big-key' }).waitFor();
   await page.getByRole('gridcell', { name: '3 MiB beginning' }).waitFor();

@@ -1,5 +1,6 @@
 // /topics: create a topic, produce, search, tail and export records, change the topic, and delete it.
 import { readFile } from 'node:fs/promises';
+import { produce } from '../../clients/kcat.ts';
 import { expect, run as runCommand } from '../../process.ts';
 import type { Scenario } from '../run-scenarios.ts';
 
@@ -45,7 +46,7 @@ async function listTopics({ page, visit, withFailedRequests }: Scenario) {
 }
 
 /** Fills the fields of the form, by label, and produces the record to partition 0. */
-async function produce({ page, openDialog }: Scenario, fields: Record<string, string>) {
+async function produceInDialog({ page, openDialog }: Scenario, fields: Record<string, string>) {
   const dialog = await openDialog('Produce');
   for (const [label, text] of Object.entries({ ...fields, Partition: '0' }))
     await dialog.getByLabel(label, { exact: true }).fill(text);
@@ -56,8 +57,8 @@ async function produce({ page, openDialog }: Scenario, fields: Record<string, st
 
 async function findRecords(scenario: Scenario) {
   const { page, visit, check, openDialog } = scenario;
-  await produce(scenario, { Key: 'order-1', Value: JSON_VALUE });
-  await produce(scenario, { Key: HTML, Value: HTML, Headers: `<b>name</b>=${HTML}` });
+  await produceInDialog(scenario, { Key: 'order-1', Value: JSON_VALUE });
+  await produceInDialog(scenario, { Key: HTML, Value: HTML, Headers: `<b>name</b>=${HTML}` });
   await page.getByRole('gridcell', { name: HTML }).nth(1).waitFor();
 
   await page.getByLabel('Search records').fill('needle');
@@ -81,10 +82,10 @@ async function tailAndExport(scenario: Scenario) {
   const { page, check } = scenario;
   await page.getByLabel('Start').selectOption('live');
   await page.getByText('Live', { exact: true }).waitFor();
-  await produce(scenario, { Value: '=1+1' });
+  await produceInDialog(scenario, { Value: '=1+1' });
   await page.getByRole('gridcell', { name: '=1+1' }).waitFor();
   await page.getByRole('button', { name: 'Stop' }).click();
-  await produce(scenario, { Value: 'while stopped' });
+  await produceInDialog(scenario, { Value: 'while stopped' });
   await page.getByText('Stopped 1 record received').waitFor();
   await page.getByRole('button', { name: 'Resume' }).click();
   await page.getByText('Live 2 records received').waitFor();
@@ -104,9 +105,7 @@ async function tailAndExport(scenario: Scenario) {
 /** The tail ends at the last record of a burst, and accounts for every record. */
 async function tailBurst({ page, cluster }: Scenario) {
   const lines = Array.from({ length: BURST }, (_, index) => `burst-${index}`.padEnd(100, '.'));
-  await runCommand('kcat', ['-P', '-b', cluster.bootstrap, '-t', TOPIC, '-p', '0'], {
-    input: lines.join('\n'),
-  });
+  await produce(cluster.bootstrap, TOPIC, lines.join('\n'), { partition: 0 });
   await page.getByRole('gridcell', { name: lines[BURST - 1]! }).waitFor();
   const shown = (await page.locator('main').innerText()).replaceAll(',', '');
   const [received, skipped] = [/(\d+) records received/, /skipped (\d+)/].map((each) =>

@@ -10,8 +10,7 @@ export async function write(stored: StoredCluster) {
   await stored.milena('topic add-partitions moved --total 3');
   for (const [partition, value] of VALUES.entries()) await stored.milena(`produce moved -p ${partition}`, value);
   await stored.milena('broker decommission 3 --wait');
-  stored.cluster.signal('broker', 3, 'SIGTERM');
-  await stored.cluster.exited('broker', 3, WITHIN_MS);
+  await stored.cluster.terminate('broker', 3, WITHIN_MS);
   // Broker 1 then leads every partition, so that it can get all requests.
   await stored.milena('broker maintenance 2 --wait');
 }

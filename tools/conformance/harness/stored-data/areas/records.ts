@@ -63,11 +63,11 @@ export async function check(stored: StoredCluster, { producerId }: Awaited<Retur
   deepStrictEqual(await readTable(stored), [...TABLE, '5 d roll']);
   await compactWith(stored, [row('c', 'new'), row('d', null)], [...TABLE.slice(1), '6 c new', '7 d NULL', '8 d roll']);
 
-  const produce = (baseSequence: number, error = 0) =>
+  const produceSequence = (baseSequence: number, error = 0) =>
     stored.produce('idempotent', [`${baseSequence}`], { producerId, producerEpoch: 0, baseSequence, error });
-  equal(await produce(1), 1);
-  await produce(3, OUT_OF_ORDER_SEQUENCE_NUMBER);
-  equal(await produce(2), 2);
+  equal(await produceSequence(1), 1);
+  await produceSequence(3, OUT_OF_ORDER_SEQUENCE_NUMBER);
+  equal(await produceSequence(2), 2);
   deepStrictEqual(await stored.read('idempotent'), ['0 0', '1 1', '2 2']);
   const { ProducerID: next } = await stored.request('InitProducerID', 4, newProducer);
   expect(next > producerId, `producer id ${next} may have been issued before`);

@@ -42,8 +42,7 @@ export async function check(stored: StoredCluster) {
   const address = `127.0.0.1:${(await reservePorts(1))[0]}`;
   const listeners = ['PLAINTEXT', 'INTERNAL'].map((name) => `${name}://${cluster.listener('broker', 2, name)}`);
   const overrides = [`listeners=${listeners},SASL_PLAINTEXT://${address}`, `sasl.enabled.mechanisms=${MECHANISMS}`];
-  cluster.signal('broker', 2, 'SIGTERM');
-  await cluster.exited('broker', 2, WITHIN_MS);
+  await cluster.terminate('broker', 2, WITHIN_MS);
   const args = overrides.flatMap((each) => ['--set', each]);
   cluster.restart('broker', 2, args);
   await cluster.isReady('broker', 2, WITHIN_MS);

@@ -16,7 +16,7 @@ async function initProducer(stored: StoredCluster, TransactionalID: string) {
 
 type Producer = Awaited<ReturnType<typeof initProducer>>;
 
-function produce(stored: StoredCluster, producer: Producer, value: string, baseSequence: number) {
+function produceInTransaction(stored: StoredCluster, producer: Producer, value: string, baseSequence: number) {
   const { TransactionalID: transactionalId, ProducerID: producerId, ProducerEpoch: producerEpoch } = producer;
   const header = { attributes: TRANSACTIONAL, producerId, producerEpoch, baseSequence };
   return stored.produce(TOPIC, [value], { ...header, transactionalId });
@@ -25,7 +25,7 @@ function produce(stored: StoredCluster, producer: Producer, value: string, baseS
 /** Begins a transaction whose record and offset metadata are `name`. */
 async function begin(stored: StoredCluster, name: string) {
   const producer = await initProducer(stored, name);
-  const Offset = await produce(stored, producer, name, 0);
+  const Offset = await produceInTransaction(stored, producer, name, 0);
   const Topics = [{ Topic: TOPIC, Partitions: [{ Partition: 0, Offset, LeaderEpoch: -1, Metadata: name }] }];
   await stored.request('TxnOffsetCommit', 5, { ...producer, Group: GROUP, Generation: -1, Topics });
   return producer;
@@ -57,7 +57,7 @@ export async function check(stored: StoredCluster, { committed, open }: Awaited<
   deepStrictEqual(await stored.read(TOPIC), ['0 committed']);
   deepStrictEqual(await stored.committed(GROUP, TOPIC), [0, 'committed']);
 
-  await produce(stored, open, 'still open', 1);
+  await produceInTransaction(stored, open, 'still open', 1);
   await end(stored, open, true);
   deepStrictEqual(await stored.read(TOPIC), ['0 committed', '4 open', '5 behind the open one', '6 still open']);
   deepStrictEqual(await stored.committed(GROUP, TOPIC), [4, 'open']);

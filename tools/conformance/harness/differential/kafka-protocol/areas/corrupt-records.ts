@@ -37,17 +37,18 @@ export async function sendRequests(broker: RecordingKafkaClient) {
   for (const [partition, [title, bytes]] of Object.entries(corruptions).entries())
     await broker.compare(title, 'Produce', 9, recordsTo(topic, bytes, { partition }));
 
-  const produce = (title: string, version: number, body: object) => broker.compare(title, 'Produce', version, body);
+  const compareProduce = (title: string, version: number, body: object) =>
+    broker.compare(title, 'Produce', version, body);
   const other = (await newTopic(broker, 'whole')).topic;
-  await produce('good', 9, recordsTo(other, good));
-  await produce('good, acknowledged by the leader', 9, recordsTo(other, good, { acks: 1 }));
-  await produce('acks 2', 9, recordsTo(other, good, { acks: 2 }));
-  await produce('an unknown partition', 9, recordsTo(other, good, { partition: 7 }));
-  await produce('an unknown topic', 9, recordsTo(broker.named('none'), good));
-  await produce('version 3', 3, recordsTo(other, good));
-  await produce('version 7', 7, recordsTo(other, good));
-  await produce('nothing', 9, { Acks: -1, TimeoutMillis: 5_000, Topics: [] });
+  await compareProduce('good', 9, recordsTo(other, good));
+  await compareProduce('good, acknowledged by the leader', 9, recordsTo(other, good, { acks: 1 }));
+  await compareProduce('acks 2', 9, recordsTo(other, good, { acks: 2 }));
+  await compareProduce('an unknown partition', 9, recordsTo(other, good, { partition: 7 }));
+  await compareProduce('an unknown topic', 9, recordsTo(broker.named('none'), good));
+  await compareProduce('version 3', 3, recordsTo(other, good));
+  await compareProduce('version 7', 7, recordsTo(other, good));
+  await compareProduce('nothing', 9, { Acks: -1, TimeoutMillis: 5_000, Topics: [] });
   const { Partitions: one } = recordsTo(other, good).Topics[0]!;
   const twice = [{ Topic: other, Partitions: [...one, ...one] }];
-  await produce('one partition twice', 9, { Acks: -1, TimeoutMillis: 5_000, Topics: twice });
+  await compareProduce('one partition twice', 9, { Acks: -1, TimeoutMillis: 5_000, Topics: twice });
 }

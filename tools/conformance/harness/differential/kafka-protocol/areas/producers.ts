@@ -31,10 +31,10 @@ export async function sendRequests(broker: RecordingKafkaClient) {
   const init = (title: string, more?: object) =>
     broker.compare(title, 'InitProducerID', 4, { ...newProducer, ...more });
   const { ProducerID: producerId } = await init('a producer id');
-  const produce = (title: string, header: object, values = ['x']) =>
+  const compareProduce = (title: string, header: object, values = ['x']) =>
     broker.compare(title, 'Produce', 9, recordsTo(topic, recordBatch(values, { producerId, ...header })));
   for (const [title, baseSequence, count = 1, producerEpoch = 0] of batches)
-    await produce(title, { baseSequence, producerEpoch }, Array<string>(count).fill('x'));
+    await compareProduce(title, { baseSequence, producerEpoch }, Array<string>(count).fill('x'));
 
   const describe = (title: string, name: string, partitions: readonly number[]) =>
     broker.compare(title, 'DescribeProducers', 0, { Topics: [{ Topic: name, Partitions: partitions }] });
@@ -46,8 +46,12 @@ export async function sendRequests(broker: RecordingKafkaClient) {
   await broker.compare('described: nothing', 'DescribeProducers', 0, { Topics: [] });
 
   const unknownId = producerId + 777_777;
-  await produce('an unknown producer', { producerId: unknownId + 1, baseSequence: 0, producerEpoch: 0 });
-  await produce('an unknown producer in the middle', { producerId: unknownId, baseSequence: 9, producerEpoch: 0 });
+  await compareProduce('an unknown producer', { producerId: unknownId + 1, baseSequence: 0, producerEpoch: 0 });
+  await compareProduce('an unknown producer in the middle', {
+    producerId: unknownId,
+    baseSequence: 9,
+    producerEpoch: 0,
+  });
   await init('an epoch without a transactional id', { ProducerID: 5, ProducerEpoch: 3 });
   await init('an empty transactional id', { TransactionalID: '' });
 }
