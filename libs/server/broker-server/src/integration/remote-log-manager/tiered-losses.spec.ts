@@ -1,5 +1,5 @@
 import { replicaOn } from '@milena/replica-manager/testing';
-import { STORE_URL, TieredFixture } from '../testing/tiered-fixture';
+import { STORE_URL, TieredFixture } from '../../testing/tiered-fixture';
 
 const SETTLE_MS = 15_000;
 /** After this time, the next sweep of a quiet partition is minutes away. */

@@ -1,4 +1,4 @@
-import { ID, TransactionCoordinatorFixture } from '../testing/transaction-coordinator-fixture';
+import { ID, TransactionCoordinatorFixture } from '../../testing/transaction-coordinator-fixture';
 
 async function setUp(...ids: readonly number[]): Promise<TransactionCoordinatorFixture> {
   const made = new TransactionCoordinatorFixture();

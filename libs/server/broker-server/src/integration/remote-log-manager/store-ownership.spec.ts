@@ -1,6 +1,6 @@
 import { BrokerStartFailure } from '@milena/broker-lifecycle';
 import { replicaOn } from '@milena/replica-manager/testing';
-import { STORE_URL, TASK_INTERVAL_MS, TieredFixture } from '../testing/tiered-fixture';
+import { STORE_URL, TASK_INTERVAL_MS, TieredFixture } from '../../testing/tiered-fixture';
 
 const OWNER_URL = `${STORE_URL}/owner.json`;
 const FOREIGN = Buffer.from(JSON.stringify({ storageId: 'another', clusterId: 'other-cluster' }));

@@ -2,8 +2,8 @@ import { listGroups, offsetFetch } from '@milena/kafka-protocol';
 import { linkCoordinator } from '@milena/mirror';
 import { errorCode, offset } from '@milena/model';
 import { statusOf, type Channel } from '@milena/platform';
-import { CoordinatedLink } from '../testing/coordinated-link';
-import { LINK } from '../testing/mirror-fixture';
+import { CoordinatedLink } from '../../testing/coordinated-link';
+import { LINK } from '../../testing/mirror-fixture';
 
 async function compare(fixture: CoordinatedLink) {
   const request = { linkId: LINK.id, topicIds: [], afterGroupId: '' };

@@ -1,6 +1,6 @@
 import { emptyRemoteLog, ZERO_OFFSET, type RemoteLogState } from '@milena/model';
 import { replicaOn, TOPIC } from '@milena/replica-manager/testing';
-import { STORE_URL, TieredFixture } from '../testing/tiered-fixture';
+import { STORE_URL, TieredFixture } from '../../testing/tiered-fixture';
 
 const SETTLE_MS = 30_000;
 const VALUES = ['a', 'b', 'c', 'd', 'e', 'f'];

@@ -1,5 +1,5 @@
 import { replicaOn, TOPIC } from '@milena/replica-manager/testing';
-import { DELETE_DELAY_MS, STORE_URL, TASK_INTERVAL_MS, TieredFixture } from '../testing/tiered-fixture';
+import { DELETE_DELAY_MS, STORE_URL, TASK_INTERVAL_MS, TieredFixture } from '../../testing/tiered-fixture';
 
 const SETTLE_MS = 15_000;
 const VALUES = ['a', 'b', 'c', 'd', 'e', 'f'];

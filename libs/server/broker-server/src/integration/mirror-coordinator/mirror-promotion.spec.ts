@@ -2,8 +2,8 @@ import { listGroups, metadata, offsetFetch } from '@milena/kafka-protocol';
 import { errorCode, type ErrorName, type ProducerId } from '@milena/model';
 import { createRecordingTracer } from '@milena/platform/testing';
 import { endTransaction, testUuid, TOPIC, writeInTransaction } from '@milena/replica-manager/testing';
-import { CoordinatedLink } from '../testing/coordinated-link';
-import { LINK } from '../testing/mirror-fixture';
+import { CoordinatedLink } from '../../testing/coordinated-link';
+import { LINK } from '../../testing/mirror-fixture';
 
 const waitingFor = (fixture: CoordinatedLink) => fixture.status.promotions.map((each) => each.waitingFor);
 const promoted = (fixture: CoordinatedLink) =>

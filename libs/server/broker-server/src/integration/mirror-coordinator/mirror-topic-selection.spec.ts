@@ -1,7 +1,7 @@
 import { MIRROR_FEATURE, type MetadataRecord } from '@milena/metadata';
 import { testUuid, TOPIC } from '@milena/replica-manager/testing';
-import { CoordinatedLink } from '../testing/coordinated-link';
-import { LINK } from '../testing/mirror-fixture';
+import { CoordinatedLink } from '../../testing/coordinated-link';
+import { LINK } from '../../testing/mirror-fixture';
 
 /** Makes `TOPIC` of the source a mirror of the cluster with this id. */
 function mirrorAtSource({ source }: CoordinatedLink, sourceClusterId: string, firstWritableEpoch?: number): void {

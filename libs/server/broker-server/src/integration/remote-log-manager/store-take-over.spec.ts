@@ -1,6 +1,6 @@
 import { replicaOn, TOPIC } from '@milena/replica-manager/testing';
-import { BackupFixture } from '../testing/backup-fixture';
-import { STORE_URL, TASK_INTERVAL_MS } from '../testing/tiered-fixture';
+import { BackupFixture } from '../../testing/backup-fixture';
+import { STORE_URL, TASK_INTERVAL_MS } from '../../testing/tiered-fixture';
 
 const SETTLE_MS = 30_000;
 const GRACE_MS = 600_000;

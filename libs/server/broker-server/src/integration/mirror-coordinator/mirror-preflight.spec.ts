@@ -2,8 +2,8 @@ import { describeAcls, describeConfigs, listGroups, metadata } from '@milena/kaf
 import type { MetadataRecord } from '@milena/metadata';
 import { errorCode } from '@milena/model';
 import { testUuid, TOPIC } from '@milena/replica-manager/testing';
-import { CoordinatedLink } from '../testing/coordinated-link';
-import { LINK } from '../testing/mirror-fixture';
+import { CoordinatedLink } from '../../testing/coordinated-link';
+import { LINK } from '../../testing/mirror-fixture';
 
 const PLAIN = {
   names: [] as string[],

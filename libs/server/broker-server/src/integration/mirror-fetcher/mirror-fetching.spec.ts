@@ -3,7 +3,7 @@ import type { MetadataRecord, MirrorLinkSettings } from '@milena/metadata';
 import { errorCode } from '@milena/model';
 import { noMeter, type ReadMetric } from '@milena/platform';
 import { replicaOn, testUuid, TOPIC, type ClusterFixtureOptions } from '@milena/replica-manager/testing';
-import { LINK, MirrorFixture } from '../testing/mirror-fixture';
+import { LINK, MirrorFixture } from '../../testing/mirror-fixture';
 
 type Part = ResponseOf<typeof fetch>['responses'][number]['partitions'][number];
 

@@ -1,5 +1,5 @@
 import { createRecordingTracer } from '@milena/platform/testing';
-import { ID, TransactionCoordinatorFixture } from '../testing/transaction-coordinator-fixture';
+import { ID, TransactionCoordinatorFixture } from '../../testing/transaction-coordinator-fixture';
 
 /** Starts three brokers and a producer. The partition leader is not the transaction coordinator. */
 async function setUp(admits: (operation: string) => boolean = () => true) {

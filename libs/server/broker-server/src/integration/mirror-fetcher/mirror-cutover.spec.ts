@@ -1,6 +1,6 @@
 import { NO_OFFSET, offset, ZERO_OFFSET } from '@milena/model';
 import { TOPIC, writeInTransaction } from '@milena/replica-manager/testing';
-import { MirrorFixture } from '../testing/mirror-fixture';
+import { MirrorFixture } from '../../testing/mirror-fixture';
 
 const PARTITION = { topicId: TOPIC.id, partitionId: 0 };
 

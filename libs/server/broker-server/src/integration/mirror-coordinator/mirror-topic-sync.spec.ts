@@ -2,8 +2,8 @@ import { describeConfigs, metadata } from '@milena/kafka-protocol';
 import type { MetadataRecord } from '@milena/metadata';
 import { errorCode, type ErrorName } from '@milena/model';
 import { testUuid, TOPIC } from '@milena/replica-manager/testing';
-import { CoordinatedLink } from '../testing/coordinated-link';
-import { LINK } from '../testing/mirror-fixture';
+import { CoordinatedLink } from '../../testing/coordinated-link';
+import { LINK } from '../../testing/mirror-fixture';
 
 const RESOURCE = { type: 'TOPIC', name: TOPIC.name } as const;
 

@@ -2,7 +2,7 @@ import { fetch } from '@milena/kafka-protocol';
 import { NO_EPOCH, timestampMs, ZERO_OFFSET } from '@milena/model';
 import { batchesOf, encodeBatch } from '@milena/record-batch';
 import { replicaOn, TOPIC } from '@milena/replica-manager/testing';
-import { CoordinatedLink } from '../testing/coordinated-link';
+import { CoordinatedLink } from '../../testing/coordinated-link';
 
 const RESUME = { action: 'resume', truncates: false, acceptsMissedTombstones: false } as const;
 

@@ -2,8 +2,8 @@ import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import type { Acl, MetadataRecord } from '@milena/metadata';
 import { offset, producerId } from '@milena/model';
 import { testUuid, TOPIC } from '@milena/replica-manager/testing';
-import { BACKUP_INTERVAL_MS, BackupFixture, COPY_URL, userRecord, WITH_KEY } from '../testing/backup-fixture';
-import { DELETE_DELAY_MS, STORE_URL } from '../testing/tiered-fixture';
+import { BACKUP_INTERVAL_MS, BackupFixture, COPY_URL, userRecord, WITH_KEY } from '../../testing/backup-fixture';
+import { DELETE_DELAY_MS, STORE_URL } from '../../testing/tiered-fixture';
 
 const AS_COPY = { 'remote.log.storage.url': COPY_URL };
 const TAKE_OVER = { takeOver: true };

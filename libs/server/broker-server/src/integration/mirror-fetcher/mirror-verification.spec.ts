@@ -1,7 +1,7 @@
 import { fetch, metadata } from '@milena/kafka-protocol';
 import type { MirrorLinkSettings } from '@milena/metadata';
 import { testUuid, TOPIC } from '@milena/replica-manager/testing';
-import { MirrorFixture } from '../testing/mirror-fixture';
+import { MirrorFixture } from '../../testing/mirror-fixture';
 
 /** Mirrors one batch per value, and then pauses the mirror. */
 async function mirrored(values: readonly string[], settings: Partial<MirrorLinkSettings> = {}) {

@@ -1,7 +1,7 @@
 import { materializeBytes } from '@milena/bytes';
 import { createRecordingTracer } from '@milena/platform/testing';
 import { endTransaction, replicaOn, TOPIC, writeInTransaction } from '@milena/replica-manager/testing';
-import { STORE_URL, TASK_INTERVAL_MS, TieredFixture } from '../testing/tiered-fixture';
+import { STORE_URL, TASK_INTERVAL_MS, TieredFixture } from '../../testing/tiered-fixture';
 
 const SETTLE_MS = 20_000;
 const numbered = (count: number): string[] => Array.from({ length: count }, (_, index) => `value-${index}`);

@@ -1,6 +1,6 @@
 import { replicaOn, TOPIC } from '@milena/replica-manager/testing';
-import { BackupFixture } from '../testing/backup-fixture';
-import { STORE_URL, TieredFixture } from '../testing/tiered-fixture';
+import { BackupFixture } from '../../testing/backup-fixture';
+import { STORE_URL, TieredFixture } from '../../testing/tiered-fixture';
 
 const SETTLE_MS = 30_000;
 const DAY_MS = 86_400_000;

@@ -1,7 +1,7 @@
 import { timestampMs } from '@milena/model';
 import { replicaOn } from '@milena/replica-manager/testing';
-import { BACKUP_INTERVAL_MS, BackupFixture } from '../testing/backup-fixture';
-import { STORE_URL, TieredFixture } from '../testing/tiered-fixture';
+import { BACKUP_INTERVAL_MS, BackupFixture } from '../../testing/backup-fixture';
+import { STORE_URL, TieredFixture } from '../../testing/tiered-fixture';
 
 describe('an upload', () => {
   it.each([

@@ -9,8 +9,8 @@ import type { BrokerReplicas } from '@milena/replica-manager';
 import { TOPIC, testUuid } from '@milena/replica-manager/testing';
 import type { ShareMemberFetch } from '@milena/share-coordinator';
 import type { AcknowledgementBatch } from '@milena/share-partitions';
-import type { BrokerServer } from '../broker-server';
-import { createBrokerServer } from '../testing/broker-fixture';
+import type { BrokerServer } from '../../broker-server';
+import { createBrokerServer } from '../../testing/broker-fixture';
 
 const PLACE = { topicId: TOPIC.id, partition: 0 };
 const CLIENT = { groupId: 'g', clientId: 'spec', clientHost: '/127.0.0.1' };

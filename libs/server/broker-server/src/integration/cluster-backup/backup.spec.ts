@@ -1,6 +1,6 @@
 import { testUuid, TOPIC } from '@milena/replica-manager/testing';
-import { BACKUP_INTERVAL_MS, BackupFixture, userRecord, WITH_KEY } from '../testing/backup-fixture';
-import { STORE_URL } from '../testing/tiered-fixture';
+import { BACKUP_INTERVAL_MS, BackupFixture, userRecord, WITH_KEY } from '../../testing/backup-fixture';
+import { STORE_URL } from '../../testing/tiered-fixture';
 
 const contentOf = ({ objectService }: BackupFixture): string =>
   [...objectService.objects]
