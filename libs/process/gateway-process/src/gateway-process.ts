@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { newScramCredential } from '@milena/authentication';
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
-import { GatewayServer, REQUEST_BYTES_MAX } from '@milena/gateway-server';
+import { createRequestValidator, GatewayServer, REQUEST_BYTES_MAX } from '@milena/gateway-server';
 import { invariant } from '@milena/model';
 import type { Timer } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
@@ -73,6 +73,7 @@ export class GatewayProcess {
     this.#gateway = new GatewayServer({
       platform,
       server: config.server,
+      validate: createRequestValidator(),
       grpcListener: { port: admin.grpc.port, hasTls: config.security('GRPC').hasTls },
       metadataLog,
       connector,

@@ -15,7 +15,7 @@ export { enumField, type ListFields } from './lists/list-field';
 export { listQuery, type ListQuery, type QueryFields } from './lists/list-query';
 export { invalidField } from './requests/invalid-field';
 export { isNumberKey, pageOf, requestedPage, totalOf, type PageFields } from './requests/paging';
-export { createRequestValidator, validated } from './requests/request-validator';
+export { createRequestValidator, validated, type ValidateRequest } from './requests/request-validator';
 export {
   brokerName,
   featureName,

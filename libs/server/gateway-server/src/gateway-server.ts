@@ -1,4 +1,4 @@
-import { createRequestValidator, validated, type AdminCaller, type UnaryMethod } from '@milena/admin-api';
+import { validated, type AdminCaller, type UnaryMethod, type ValidateRequest } from '@milena/admin-api';
 import type { ServerConfig } from '@milena/config-schema';
 import {
   callController,
@@ -90,6 +90,8 @@ export interface GatewayServerOptions {
   readonly localNode?: LocalNode | undefined;
   readonly audit: Audit;
   readonly admitChange: AdmitChange;
+  /** From `createRequestValidator`. */
+  readonly validate: ValidateRequest;
   readonly newScramCredential: GatewayContext['newScramCredential'];
   readonly schemaEngine: GatewayContext['schemaEngine'];
   readonly externalRegistry: GatewayContext['externalRegistry'];
@@ -140,7 +142,7 @@ export class GatewayServer {
     this.#registry = new RegistryChannel({ connector, image: () => this.image() });
     this.#quorum = createQuorumLeaderChannel(options);
     const context = this.#context();
-    const { audit, admitChange } = options;
+    const { audit, admitChange, validate } = options;
     const guarding = {
       authorizer: new Authorizer(server, audit),
       audit,
@@ -150,7 +152,6 @@ export class GatewayServer {
     };
     // One planner for all services, because it limits the plans that a gateway holds in memory.
     const planner = new Planner(context);
-    const validate = createRequestValidator();
     const methods = SERVICES.flatMap((service) => service(context, planner)).map((each) => validated(each, validate));
     this.methods = methods.flatMap((method) => ('handle' in method ? [guarded(method, guarding)] : []));
     this.#openStreams = new OpenStreams(server, platform.meter);

@@ -1,4 +1,5 @@
 import { create, toJson } from '@bufbuild/protobuf';
+import { createRequestValidator } from '@milena/admin-api';
 import type { Rpc } from '@milena/cluster-protocol';
 import { resolveServerConfig } from '@milena/config-schema';
 import type { MetadataRecord } from '@milena/metadata';
@@ -21,6 +22,9 @@ import { ScriptedLog } from './scripted-log';
 
 type Json = Record<string, unknown>;
 type Handler = (bytes: Uint8Array, trace: TraceContext | undefined) => Result<Uint8Array>;
+
+/** Shared by all fixtures, because compiling the rules takes longer than most tests. */
+const validate = createRequestValidator();
 
 /** Returns a UUID whose last byte is `last`. */
 export function testUuid(last: number): Uuid {
@@ -66,6 +70,7 @@ export class GatewayFixture {
       server: resolved.config,
       grpcListener: { port: 9644, hasTls: false },
       admitChange,
+      validate,
       schemaEngine: fakeSchemaEngine,
       externalRegistry,
       newScramCredential: (of, password) => {
