@@ -14,22 +14,18 @@ Object.assign(process.env, {
 module.exports = {
   roots: ['<rootDir>/libs', '<rootDir>/apps', '<rootDir>/tools'],
   testMatch: ['<rootDir>/{libs/*,apps}/*/{src,test}/**/*.spec.ts', '<rootDir>/tools/**/*.spec.{mjs,ts}'],
-  testEnvironment: 'node',
+  testEnvironment: '<rootDir>/jest.environment.cjs',
   // Workspace libs are read from source, through this export condition.
   testEnvironmentOptions: { customExportConditions: ['@milena/source', 'node', 'node-addons'] },
   globals: { FUZZ_RUNS: Number(process.env.FUZZ_RUNS ?? 5_000) },
-  // Inside Jest's sandbox, every access to a global goes through a slow interceptor. These become local variables.
-  sandboxInjectedGlobals: [
-    ...['Math', 'Number', 'BigInt', 'String', 'Object', 'Array', 'Map', 'Set', 'Promise', 'JSON'],
-    ...['Uint8Array', 'DataView', 'Buffer'],
-  ],
   transform: {
     '^.+\\.[cm]?[jt]s$': [
       '@swc/jest',
       {
         jsc: { parser: { syntax: 'typescript' }, target: 'es2023' },
         module: { type: 'commonjs' },
-        sourceMaps: 'inline',
+        // V8 would scan an inline source map each time that a spec file loads the module.
+        sourceMaps: true,
       },
     ],
   },
