@@ -14,6 +14,8 @@ Object.assign(process.env, {
 module.exports = {
   roots: ['<rootDir>/libs', '<rootDir>/apps', '<rootDir>/tools'],
   testMatch: ['<rootDir>/{libs/*,apps}/*/{src,test}/**/*.spec.ts', '<rootDir>/tools/**/*.spec.{mjs,ts}'],
+  // jest.slow.config.cjs selects the slow specs.
+  testPathIgnorePatterns: ['/node_modules/', '\\.slow\\.spec\\.ts$'],
   testEnvironment: '<rootDir>/jest.environment.cjs',
   // Workspace libs are read from source, through this export condition.
   testEnvironmentOptions: { customExportConditions: ['@milena/source', 'node', 'node-addons'] },

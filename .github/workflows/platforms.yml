@@ -80,4 +80,4 @@ jobs:
       - run: npm run build
       - run: node tools/runtime/exec.mjs tools/smoke/smoke.mjs cluster dist/apps/milena/main.js
       - if: runner.os == 'Linux'
-        run: npm test
+        run: npm test && npm run test:slow
