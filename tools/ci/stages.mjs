@@ -18,6 +18,10 @@ const CLUSTER_SEEDS_PER_PART = 2_500;
 const CLUSTER_PARTS = 4;
 
 const sim = (options) => ({ command: `npm run -s sim -- ${options}` });
+const slowSpecs = {
+  command: `npm run -s test:slow -- --json --outputFile=${REPORTS}/jest-slow.json`,
+  report: `${REPORTS}/jest-slow.json`,
+};
 const systemPackages = { command: 'bash tools/ci/install-system-packages.sh' };
 const fullRunPackages = { command: `${systemPackages.command} --full` };
 
@@ -58,6 +62,7 @@ export function gateStages() {
     {
       name: 'simulation',
       steps: [
+        slowSpecs,
         sim('--regressions'),
         sim('--planted'),
         sim(`--crash-points 24 ${from}`),
@@ -103,7 +108,13 @@ export function fullStages() {
     quick,
     {
       name: 'simulation-faults',
-      steps: [sim('--regressions'), sim('--planted'), sim('--crash-points 1'), sim(`--determinism --from ${first}`)],
+      steps: [
+        slowSpecs,
+        sim('--regressions'),
+        sim('--planted'),
+        sim('--crash-points 1'),
+        sim(`--determinism --from ${first}`),
+      ],
     },
     { name: 'simulation-metadata', steps: profiles({ quorum: 2_000, controller: 1_000, zookeeper: 1_000 }) },
     {
