@@ -39,6 +39,7 @@ const CHANGES = [
       'test tools',
       'lint libs/server/broker-server',
       'test apps/milena',
+      'test libs/server/mirror-coordinator',
       'tools/build/if-changed.ts broker',
     ],
     cached: ['test libs/foundation/bytes', 'tools/check/proto-breaking.ts'],
