@@ -190,7 +190,7 @@ class ConsumerClient(Client):
         _, offsets = self.poll()
         if offsets:
             self.committed(self.consumer.commit(offsets=offsets, asynchronous=False))
-        time.sleep(pause_seconds)
+        time.sleep(self.definition.get("pauseMs", pause_seconds * 1000) / 1000)
 
 
 class PipelineClient(Client):

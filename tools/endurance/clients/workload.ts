@@ -81,7 +81,9 @@ export interface Client {
   keys?: number;
   /** For a producer of large records at a constant rate, instead of a few records in each round. */
   bulk?: typeof BULK;
-  /** The `max.partition.fetch.bytes` of a Java consumer, which polls once in each round. */
+  /** A consumer's own pause between two rounds, also in a quiet period. */
+  pauseMs?: number;
+  /** The `max.partition.fetch.bytes` of a Java consumer. */
   fetchBytes?: number;
 }
 
@@ -142,10 +144,13 @@ const COMMON_CLIENTS: Client[] = [
   ...[1, 2, 3].map((session): Client => ({ name: `lock-${session}`, library: 'java', kind: 'lock' })),
 ];
 
+/** A consumer polls once in each round, which with the usual pauses is too seldom for this rate. */
+const BULK_PAUSE_MS = 200;
+
 const BULK_CLIENTS: Client[] = [
   producer('bulk', 'java', BULK_TOPIC, { bulk: BULK }),
-  { ...consumer('java', 'app.bulk-kip-848', 'consumer', [BULK_TOPIC]), fetchBytes: 8 * MiB },
-  consumer('librdkafka', 'app.bulk-classic', 'classic', [BULK_TOPIC]),
+  { ...consumer('java', 'app.bulk-kip-848', 'consumer', [BULK_TOPIC]), pauseMs: BULK_PAUSE_MS, fetchBytes: 8 * MiB },
+  { ...consumer('librdkafka', 'app.bulk-classic', 'classic', [BULK_TOPIC]), pauseMs: BULK_PAUSE_MS },
 ];
 
 /** The clients of all variants. */

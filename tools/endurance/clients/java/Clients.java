@@ -28,7 +28,7 @@ public class Clients {
         for (JsonNode definition : workload.get("clients")) {
             String name = definition.get("name").asText();
             if (!definition.get("library").asText().equals("java")) continue;
-            start(name, create(name, definition));
+            start(name, create(name, definition), definition.path("pauseMs"));
             // Dozens of TLS and SCRAM handshakes at once would time out on two cores.
             sleep(500);
         }
@@ -56,7 +56,7 @@ public class Clients {
         };
     }
 
-    private static void start(String name, Client client) {
+    private static void start(String name, Client client, JsonNode ownPauseMs) {
         new Thread(() -> {
             while (true) {
                 try {
@@ -64,7 +64,7 @@ public class Clients {
                 } catch (Exception error) {
                     History.error(name, error);
                 }
-                sleep(pauseMs);
+                sleep(ownPauseMs.asLong(pauseMs));
             }
         }, name).start();
     }
