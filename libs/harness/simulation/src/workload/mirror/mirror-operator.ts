@@ -160,7 +160,8 @@ export class MirrorOperator {
       idleMs,
       requestedAtMs: Math.floor(time.clock.wallMs()),
       traceparent: '',
-      skipsTakenNames: false,
+      // The source may re-create a topic that has become writable here, and the promotion would wait for its deletion.
+      skipsTakenNames: true,
     };
     const change = { action, truncates, acceptsMissedTombstones: topic !== undefined, promotion, cutovers: [] };
     const topicIds = topicId === undefined ? [] : [topicId];
