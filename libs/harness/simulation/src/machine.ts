@@ -119,6 +119,11 @@ export class Machine {
     return Math.max(this.#pausedUntil, this.#diskErrors.syncsSinceMs);
   }
 
+  /** The time of the machine's wall clock. */
+  get wallMs(): number {
+    return (this.#incarnation?.time ?? this.options.world.time).clock.wallMs();
+  }
+
   /** A time that the machine's wall clock has not passed so far, if it has no `clockError`. */
   get latestWallMs(): number {
     return this.options.world.time.clock.wallMs() + this.#jumpedMsMax;

@@ -1,12 +1,14 @@
 import { MalformedInput } from '@milena/bytes';
 import { batchesOf, type VoterEntry } from '@milena/record-batch';
 import type { MemoryDisk } from '@milena/platform/testing';
+import { voterName } from '../voters-in-log';
 import type { World } from '../world';
 
 /** A voter's disk and the directory of its metadata log. */
 export interface VoterDisk {
   readonly disk: MemoryDisk;
   readonly dir: string;
+  readonly directoryId: string;
 }
 
 /** A change of a node's high watermark. */
@@ -25,12 +27,25 @@ export class DurableCommit {
   #highest = 0;
   /** The voter sets that applied when a leader last advanced its high watermark. */
   #leaderSets: readonly (readonly VoterEntry[])[] = [];
+  /** The current disk of each controller, by node id. */
+  readonly #disks = new Map<number, () => VoterDisk>();
+  /** The durable end of each disk before it was corrupted or replaced, by voter name. */
+  readonly #lostEnds = new Map<string, number>();
 
-  constructor(
-    private readonly world: World,
-    /** Returns the disk of a voter; undefined if it was replaced or corrupted. */
-    private readonly diskOf: (voter: VoterEntry) => VoterDisk | undefined,
-  ) {}
+  constructor(private readonly world: World) {}
+
+  /** Registers a controller. `disk` returns the disk that it has at the time of the call. */
+  watch(nodeId: number, disk: () => VoterDisk): void {
+    this.#disks.set(nodeId, disk);
+  }
+
+  /** Call it before a controller's disk is corrupted or replaced. A leader may still count what it has acknowledged. */
+  beforeLoss(voterId: number): void {
+    const disk = this.#disks.get(voterId)?.();
+    if (disk === undefined) return;
+    const name = voterName({ voterId, directoryId: disk.directoryId });
+    this.#lostEnds.set(name, Math.max(this.#lostEnds.get(name) ?? 0, durableEnd(disk)));
+  }
 
   /** Checks a change of a leader's high watermark. The leader counted the voters of one of `move.sets`. */
   moved(move: HighWatermarkMove): void {
@@ -56,9 +71,9 @@ export class DurableCommit {
 
   #having(voters: readonly VoterEntry[], end: number): number {
     return voters.filter((voter) => {
-      const disk = this.diskOf(voter);
-      // A replaced or corrupted disk can no longer be inspected, so assume that it had the records.
-      return disk === undefined || durableEnd(disk) >= end;
+      if ((this.#lostEnds.get(voterName(voter)) ?? 0) >= end) return true;
+      const disk = this.#disks.get(voter.voterId)?.();
+      return disk?.directoryId === voter.directoryId && durableEnd(disk) >= end;
     }).length;
   }
 }

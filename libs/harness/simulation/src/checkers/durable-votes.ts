@@ -32,7 +32,11 @@ export class DurableVotes {
   }
 
   /** Checks the quorum-state with which a node starts against its last visible vote. */
-  starts(nodeId: number, directoryId: string, { leaderEpoch, votedId }: QuorumState): void {
+  starts(
+    nodeId: number,
+    directoryId: string,
+    { leaderEpoch, votedId }: Pick<QuorumState, 'leaderEpoch' | 'votedId'>,
+  ): void {
     const known = this.#known.get(nodeId);
     if (known === undefined || leaderEpoch > known.epoch) return;
     if (leaderEpoch === known.epoch && votedId === known.candidateId) return;

@@ -7,17 +7,17 @@ import type { World } from '../world';
  * machines on which the brokers really run, not those that they have registered.
  */
 export class MachinePlacement {
-  /** Names of the partitions whose replicas the operator has put on one machine. */
-  readonly #manual = new Set<string>();
+  /** The assignments that the operator has requested. */
+  readonly #manual: { readonly name: string; readonly replicas: readonly number[] }[] = [];
 
   constructor(
     private readonly world: World,
     private readonly machineOf: MachineLookup,
   ) {}
 
-  /** Exempts a partition until `checkAll`. Call it before the operator assigns its replicas. */
-  assignedManually(partition: TopicPartition): void {
-    this.#manual.add(topicPartitionName(partition));
+  /** Allows these replicas to share a machine until `checkAll`. Call it before the operator assigns them. */
+  assignedManually(partition: TopicPartition, replicas: readonly number[]): void {
+    this.#manual.push({ name: topicPartitionName(partition), replicas });
   }
 
   /** Checks the partitions that a committed batch has changed. */
@@ -28,7 +28,7 @@ export class MachinePlacement {
       const state = topic?.partition(record.partitionId);
       if (topic === undefined || state === undefined) continue;
       const name = topicPartitionName({ topic: topic.name, partition: record.partitionId });
-      if (!this.#manual.has(name)) this.#check(name, state);
+      this.#check(name, state);
       if (state.isr.length > 1 && this.#machineCount(state.isr) === 1)
         this.world.mark('an ISR of several brokers was on one machine');
       if (record.replicas?.some((id) => after.broker(id)?.fenced === true) === true)
@@ -38,6 +38,7 @@ export class MachinePlacement {
 
   /** Checks every partition. Call it after a balance, which must have repaired the manual assignments. */
   checkAll(image: MetadataImage): void {
+    this.#manual.length = 0;
     for (const topic of image.topics()) {
       [...topic.partitions()].forEach((state, partition) => this.#check(`${topic.name}-${partition}`, state));
     }
@@ -45,7 +46,13 @@ export class MachinePlacement {
 
   #check(name: string, { replicas, removingReplicas }: PartitionState): void {
     const target = replicas.filter((id) => !removingReplicas.includes(id));
-    if (this.#machineCount(target) === target.length) return;
+    const isAllowed = (id: number): boolean => {
+      const together = target.filter((other) => this.machineOf(other) === this.machineOf(id));
+      const isRequested = ({ replicas: requested }: { replicas: readonly number[] }) =>
+        together.every((each) => requested.includes(each));
+      return together.length === 1 || this.#manual.some((each) => each.name === name && isRequested(each));
+    };
+    if (target.every(isAllowed)) return;
     const text = `${name} has replicas ${target.join()} on ${target.map(this.machineOf).join()}`;
     this.world.report('MA1 no two replicas on one machine', text);
   }

@@ -45,7 +45,7 @@ export class PartitionRules {
 
   /** Checks P13 for the partitions that a batch changes, or for all partitions if it changes a broker. */
   checkLeaders(records: readonly MetadataRecord[], image: MetadataImage): void {
-    if (records.some(({ type }) => BROKER_CHANGES.has(type))) return this.checkAllLeaders(image);
+    if (records.some(({ type }) => BROKER_CHANGES.has(type))) return this.#checkAllLeaders(image);
     for (const record of records) {
       if (record.type !== 'PartitionRecord' && record.type !== 'PartitionChangeRecord') continue;
       const topic = image.topicById(record.topicId);
@@ -56,7 +56,7 @@ export class PartitionRules {
   }
 
   /** Checks P13 for all partitions. */
-  checkAllLeaders(image: MetadataImage): void {
+  #checkAllLeaders(image: MetadataImage): void {
     for (const topic of image.topics()) {
       let index = 0;
       for (const { leader } of topic.partitions())

@@ -1,9 +1,14 @@
 import { voteRpc } from '@milena/cluster-protocol';
-import { encodeMetadataRecord } from '@milena/metadata';
+import { createDelta, emptyImage, encodeMetadataRecord, type MetadataRecord } from '@milena/metadata';
 import { offset, success, timestampMs, ZERO_UUID } from '@milena/model';
+import { createMemoryDisk } from '@milena/platform/testing';
 import type { CommittedBatch } from '@milena/raft-driver';
+import { encodeBatch } from '@milena/record-batch';
 import { createWorld, type World } from '../world';
 import { createQuorumCheckers, type QuorumCheckers } from './quorum-checkers';
+
+const DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAQ';
+const OTHER_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAg';
 
 function setUp(): { world: World; checkers: QuorumCheckers; found: (act: () => void) => string | undefined } {
   const world = createWorld(1);
@@ -67,6 +72,62 @@ describe('R4, R5: committed batches', () => {
   });
 });
 
+describe('R5: the image of a node', () => {
+  function imageOf(name: string, at: number) {
+    const delta = createDelta(emptyImage);
+    delta.replay({ type: 'FeatureLevelRecord', name, featureLevel: 1 }, offset(at), 1);
+    return delta.apply();
+  }
+
+  it.each([
+    ['equals the log', imageOf('a', 1), undefined],
+    ['differs from the log', imageOf('x', 1), 'R5 state machine safety'],
+    ['ends where no batch ends', imageOf('a', 2), 'R5 state machine safety'],
+  ])('that %s is checked once the reference has its offset', (_what, image, invariant) => {
+    const { checkers, world } = setUp();
+    checkers.truth.checkImage('node', image);
+    expect(world.violation).toBeUndefined();
+    for (const at of [1, 3]) checkers.truth.committed(batch(at, 'a'));
+    expect(world.violation?.invariant).toBe(invariant);
+  });
+});
+
+it('P8: checks the partitions of a metadata transaction when it ends', () => {
+  const { checkers, world } = setUp();
+  const topicId = 'AAAAAAAAAAAAAAAAAAAAAQ';
+  const epochs = { leaderEpoch: 0, partitionEpoch: 0, leaderRecoveryState: 'RECOVERED' } as const;
+  const assignment = { replicas: [1], directories: [ZERO_UUID], addingReplicas: [], removingReplicas: [] };
+  const records: readonly MetadataRecord[] = [
+    { type: 'BeginTransactionRecord', name: 'load' },
+    { type: 'TopicRecord', name: 't', topicId },
+    { type: 'PartitionRecord', topicId, partitionId: 0, ...assignment, ...epochs, isr: [1], elr: [1], leader: -1 },
+    { type: 'EndTransactionRecord' },
+  ];
+  for (const [at, record] of records.entries())
+    checkers.truth.committed({ ...batch(at, ''), records: [Buffer.from(encodeMetadataRecord(record))] });
+  expect(world.violation?.invariant).toBe('P8 valid ISR and ELR');
+});
+
+it.each([
+  [1, undefined],
+  [2, 'R6 high watermark'],
+])('R6: counts a replaced disk up to the one record that it had: high watermark %i', async (to, invariant) => {
+  const { checkers, world } = setUp();
+  const disk = createMemoryDisk();
+  disk.makeDirectory('/log');
+  const file = disk.open('/log/0.log', { create: true });
+  const records = [{ value: Buffer.from('a') }];
+  file.pwrite(encodeBatch({ baseOffset: offset(0), partitionLeaderEpoch: 1, timestamp: timestampMs(0), records }), 0);
+  await Promise.all([file.fdatasync(), disk.fsyncDirectory('/log'), disk.fsyncDirectory('/')]);
+  let directoryId = DIRECTORY;
+  checkers.durableCommit.watch(1, () => ({ disk, dir: '/log', directoryId }));
+  checkers.durableCommit.beforeLoss(1);
+  directoryId = OTHER_DIRECTORY;
+  const voter = { voterId: 1, directoryId: DIRECTORY, endpoints: [], kraftVersionMin: 0, kraftVersionMax: 1 };
+  checkers.durableCommit.moved({ node: 'leader', from: 0, to, sets: [[voter]] });
+  expect(world.violation?.invariant).toBe(invariant);
+});
+
 describe('R4: a new leader', () => {
   const marks = [{ baseOffset: 0, lastOffset: 0, epoch: 2, crc: 0 }];
 
@@ -122,9 +183,6 @@ describe('R7: the high watermark of a leader', () => {
     expect(world.violation?.invariant).toBe(verdict);
   });
 });
-
-const DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAQ';
-const OTHER_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAg';
 
 describe('R2: a granted vote', () => {
   async function vote(checkers: QuorumCheckers, { preVote = false, voteGranted = true } = {}): Promise<void> {

@@ -1,9 +1,8 @@
-import type { VoterEntry } from '@milena/record-batch';
 import type { World } from '../world';
 import { CheckQuorum } from './check-quorum';
 import { DeposedLeaders } from './deposed-leaders';
 import { CommittedPrefix } from './committed-prefix';
-import { DurableCommit, type VoterDisk } from './durable-commit';
+import { DurableCommit } from './durable-commit';
 import { DurableVotes } from './durable-votes';
 import { ElectionSafety } from './election-safety';
 import { LeaderCompleteness } from './leader-completeness';
@@ -33,11 +32,8 @@ export interface QuorumCheckers {
   readonly snapshotFetches: SnapshotFetches;
 }
 
-/** Creates the checkers of one run. `diskOf` returns the disk of a voter, if that disk still exists. */
-export function createQuorumCheckers(
-  world: World,
-  diskOf: (voter: VoterEntry) => VoterDisk | undefined = () => undefined,
-): QuorumCheckers {
+/** Creates the checkers of one run. */
+export function createQuorumCheckers(world: World): QuorumCheckers {
   const snapshotContents = new SnapshotContents(world);
   const truth = new ReferenceMetadata(world, (batch, image) => snapshotContents.committed(batch, image));
   const voterChanges = new VoterChanges(world);
@@ -50,7 +46,7 @@ export function createQuorumCheckers(
     electionSafety: new ElectionSafety(world),
     leaderCompleteness: new LeaderCompleteness(world, () => committedPrefix.last),
     ownEpochCommit: new OwnEpochCommit(world),
-    durableCommit: new DurableCommit(world, diskOf),
+    durableCommit: new DurableCommit(world),
     checkQuorum: new CheckQuorum(world),
     voterChanges,
     whoVotes: new ElectionLegitimacy(world),

@@ -15,8 +15,7 @@ import { PartitionRules } from './partition-rules';
 /** Receives the records of each newly committed batch and the resulting metadata image. */
 export type CommittedObserver = (records: readonly MetadataRecord[], after: MetadataImage) => void;
 
-/** Number of recent images retained for comparison. A node rarely lags further behind. */
-const IMAGES_MAX = 4000;
+const INVARIANT = 'R5 state machine safety';
 /** Maximum offset distance between two images: the records of one batch, plus control records. */
 const RECORDS_MAX = 1000;
 
@@ -26,7 +25,13 @@ const RECORDS_MAX = 1000;
  */
 export class ReferenceMetadata {
   /** Reference images, by the offset of their last record. */
-  readonly #images = new Map<number, MetadataImage>();
+  readonly #images = new Map<number, MetadataImage>([[emptyImage.provenance.offset, emptyImage]]);
+  /** Images that nodes had before any controller received their last batch. */
+  #early: readonly (readonly [node: string, image: MetadataImage])[] = [];
+  /** The records that the controller's rules have yet to see, because their metadata transaction is open. */
+  #unchecked: readonly MetadataRecord[] = [];
+  /** The image before those records. */
+  #checked = emptyImage;
   readonly #observers: CommittedObserver[] = [];
   /** Unclean elections that an operator has requested. */
   readonly demands = new UncleanElectionRequests();
@@ -53,23 +58,30 @@ export class ReferenceMetadata {
   /** Replays and checks a newly committed batch. */
   committed(batch: CommittedBatch): void {
     const { baseOffset, epoch, records } = batch;
-    const before = this.#newest;
     const decoded = records.map((record) => decodeMetadataRecord(record));
-    const after = replay(before, decoded, { baseOffset, epoch });
+    const after = replay(this.#newest, decoded, { baseOffset, epoch });
     this.#newest = after;
     this.#images.set(after.provenance.offset, after);
     this.onCommitted(batch, after);
-    if (this.#images.size > IMAGES_MAX) this.#images.delete(this.#images.keys().next().value as number);
     for (const observe of this.#observers) observe(decoded, after);
+    const early = this.#early;
+    this.#early = [];
+    for (const [node, image] of early) this.checkImage(node, image);
+    this.#checkRules(decoded, after);
+  }
+
+  /** Checks a batch. The batches of a metadata transaction take effect together, and are checked as one. */
+  #checkRules(batch: readonly MetadataRecord[], after: MetadataImage): void {
+    this.#unchecked = [...this.#unchecked, ...batch];
     if (after.openTransaction !== undefined) return;
-    // The records of a metadata transaction are not checked until it ends.
-    if (before.openTransaction !== undefined) return this.#rules.checkAllLeaders(after);
-    for (const record of decoded) this.#rules.checkChange(record, before, after);
-    this.#rules.checkLeaders(decoded, after);
+    for (const record of this.#unchecked) this.#rules.checkChange(record, this.#checked, after);
+    this.#rules.checkLeaders(this.#unchecked, after);
+    this.#unchecked = [];
+    this.#checked = after;
   }
 
   /**
-   * Returns the image of the committed records before `end`; undefined if it is no longer retained or not yet known.
+   * Returns the image of the committed records before `end`; undefined if it is not yet known.
    */
   before(end: number): MetadataImage | undefined {
     if (this.#newest.provenance.offset < end - 1) return undefined;
@@ -80,13 +92,17 @@ export class ReferenceMetadata {
     return undefined;
   }
 
-  /** Compares a node's image with the reference. Skips an image that is too old or does not end at a batch boundary. */
+  /** Compares a node's image with the reference, as soon as the reference has reached its offset. */
   checkImage(node: string, image: MetadataImage): void {
-    const expected = this.#images.get(image.provenance.offset);
-    if (expected === undefined || isSameImage(expected, image)) return;
+    const { offset } = image.provenance;
+    if (offset > this.#newest.provenance.offset) return void (this.#early = [...this.#early, [node, image]]);
+    const expected = this.#images.get(offset);
+    if (expected === undefined)
+      return this.world.report(INVARIANT, `${node} has an image at offset ${offset}, where no committed batch ends`);
+    if (isSameImage(expected, image)) return;
     const truth = imageDigest(expected);
     const seen = imageDigest(image);
-    this.world.report('R5 state machine safety', `${node} has image digest ${seen}, but the log gives ${truth}`);
+    this.world.report(INVARIANT, `${node} has image digest ${seen}, but the log gives ${truth}`);
   }
 }
 

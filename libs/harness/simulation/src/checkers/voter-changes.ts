@@ -18,6 +18,8 @@ export interface ReplicaOfVoters {
 export class VoterChanges {
   #committedEnd = 0;
   #committedSet: LoggedVoters | undefined;
+  /** The committed voter sets, by the offset of their record. */
+  readonly #history = new Map<number, LoggedVoters>();
   /** The voter sets last seen in each host's log. */
   readonly #seen = new Map<string, readonly LoggedVoters[]>();
 
@@ -36,6 +38,7 @@ export class VoterChanges {
   /** Records the high watermark of a controller whose log has the voter sets `sets`. */
   committed(highWatermark: number, sets: readonly LoggedVoters[]): void {
     this.#committedEnd = Math.max(this.#committedEnd, highWatermark);
+    for (const set of sets) if (!set.isInherited && set.offset < highWatermark) this.#history.set(set.offset, set);
     const newest = sets.findLast(({ offset }) => offset < highWatermark);
     if (newest !== undefined && newest.offset >= (this.#committedSet?.offset ?? -1)) this.#committedSet = newest;
   }
@@ -47,10 +50,9 @@ export class VoterChanges {
     this.#seen.set(host, sets);
     this.#mark(replica, before);
     let uncommitted = 0;
-    for (const [index, { offset, voters }] of sets.entries()) {
-      const previous = sets[index - 1];
-      // A new node may not know the voter set that applied before its log start.
-      if (previous === undefined || previous.isInherited) continue;
+    for (const [index, { offset, voters, isInherited }] of sets.entries()) {
+      const previous = isInherited ? undefined : this.#predecessor(offset, sets[index - 1]);
+      if (previous === undefined) continue;
       const changes = changedVoters(previous.voters, voters);
       if (changes.length > 1)
         this.#report(host, `consecutive voter sets differ by ${changes.map(voterName).join(', ')}`);
@@ -64,6 +66,19 @@ export class VoterChanges {
   /** Forgets a node's voter sets, when its disk is replaced or its log is read again from the start. */
   forget(host: string): void {
     this.#seen.delete(host);
+  }
+
+  /**
+   * Returns the voter set that the record at `offset` replaces; undefined for the quorum's first record,
+   * unless the node has the initial voters. `inLog` is the set before it in a node's files. What precedes the log start is committed, but the
+   * node's snapshot may be newer than the record.
+   */
+  #predecessor(offset: number, inLog: LoggedVoters | undefined): LoggedVoters | undefined {
+    if (inLog?.isInherited === false) return inLog;
+    const earlier = [...this.#history.keys()].filter((each) => each < offset);
+    return (
+      this.#history.get(Math.max(...earlier)) ?? (inLog !== undefined && inLog.offset < offset ? inLog : undefined)
+    );
   }
 
   #checkEffectiveVoters(host: string, sets: readonly LoggedVoters[], ruling: readonly string[]): void {

@@ -34,7 +34,8 @@ describe('R9: the voter sets of a leader', () => {
   it.each([
     ['one change that is not committed', [set(2, 1, 2, 3), set(12, 1, 2, 3, 4)], names(1, 2, 3, 4), undefined],
     ['a change of endpoints alone', [set(2, 1, 2, 3), set(12, 1, 2, 3), set(13, 1, 2)], names(1, 2), undefined],
-    ['a set from before the log start', [set(-1, 1, 2, 3), set(4, 5)], names(5), undefined],
+    ['one change of the initial voters', [set(-1, 1, 2, 3), set(4, 1, 2)], names(1, 2), undefined],
+    ['two changes of the initial voters at once', [set(-1, 1, 2, 3), set(4, 1)], names(1), /consecutive voter sets/],
     ['two changes that are not committed', [set(2, 1, 2), set(12, 1, 2, 3), set(13, 2, 3)], names(2, 3), /2 changes/],
     ['two voters at once', [set(2, 1, 2, 3), set(5, 1)], names(1), /consecutive voter sets/],
     [
@@ -55,6 +56,17 @@ describe('R9: the voter sets of a leader', () => {
     if (expected === undefined) expect(world.violation).toBeUndefined();
     else expect(world.violation?.message).toMatch(expected);
   });
+});
+
+it.each([
+  [set(6, 1, 2), undefined],
+  [set(6, 1), 'R9 voter changes'],
+])('R9: compares the first voter set of a log with the committed one before the log start: %#', (first, invariant) => {
+  const { world, voterChanges } = setUp();
+  voterChanges.committed(10, [set(2, 1, 2, 3)]);
+  const ofLaterSnapshot = { ...set(9, 4, 5), isInherited: true };
+  voterChanges.changed({ ...replica([ofLaterSnapshot, first]), isLeading: false }, () => []);
+  expect(world.violation?.invariant).toBe(invariant);
 });
 
 describe('R10: a leader', () => {

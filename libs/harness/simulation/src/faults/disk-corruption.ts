@@ -46,11 +46,6 @@ export class DiskCorruption {
     return this.#needsReplacement;
   }
 
-  /** Whether this disk was ever corrupted, so that the node may have to fetch acknowledged records again. */
-  get wasCorrupted(): boolean {
-    return this.#changed.size > 0;
-  }
-
   /** Whether the file was ever corrupted. */
   isChanged(path: string): boolean {
     return this.#changed.has(path);

@@ -1,7 +1,7 @@
 import type { ControllerServer } from '@milena/controller-server';
 import type { ServiceHost } from '@milena/platform';
 import type { MemoryServer } from '@milena/platform/testing';
-import { uuidFromBytes, type Endpoint, type Uuid } from '@milena/model';
+import { NO_NODE, uuidFromBytes, type Endpoint, type Uuid } from '@milena/model';
 import {
   createRaftDriver,
   formatStorage,
@@ -15,7 +15,6 @@ import {
 } from '@milena/raft-driver';
 import type { QuorumState } from '@milena/raft';
 import type { ClockError } from '../faults/fault-mix';
-import type { VoterDisk } from '../checkers/durable-commit';
 import type { LeaderFiles } from '../checkers/leader-completeness';
 import type { QuorumCheckers } from '../checkers/quorum-checkers';
 import type { Plant } from '../planted-bugs';
@@ -34,6 +33,8 @@ import type { World } from '../world';
 
 const LOG_DIRECTORY = '/data';
 const CONTROLLER_PORT = 9093;
+/** The state of a controller whose quorum-state is missing or corrupt. */
+const NO_VOTE = { leaderEpoch: 0, votedId: NO_NODE };
 const BOTH_VERSIONS = { kraftVersionMin: 0, kraftVersionMax: 1 };
 
 /** Returns the endpoint of a controller's listener. */
@@ -101,8 +102,14 @@ export class ControllerNode {
       logger,
       start,
       onRename: (path) => this.#snapshots.renames(this.machine.disk, path),
-      onDecay: () => (this.#votersBeforeCorruption = this.votersOnDisk()),
+      onDecay: () => {
+        this.#votersBeforeCorruption = this.votersOnDisk();
+        checkers.durableCommit.beforeLoss(nodeId);
+      },
       ...(clockError && { clockError }),
+    });
+    checkers.durableCommit.watch(nodeId, () => {
+      return { disk: this.machine.disk, dir: this.#metadataDirectory, directoryId: this.#directoryId };
     });
     this.#watch = new LeadershipWatch({
       world,
@@ -139,11 +146,6 @@ export class ControllerNode {
     return this.machine.isRunning && this.driver?.leader().leaderId === this.nodeId;
   }
 
-  /** The controller's disk, for checks of what would survive a power loss. */
-  get disk(): VoterDisk {
-    return { disk: this.machine.disk, dir: this.#metadataDirectory };
-  }
-
   /** Formats the disk, either with the initial voters, this one among them, or for joining an existing quorum. */
   async format(voters: FirstVoters): Promise<void> {
     const { world, clusterId, nodeId } = this.options;
@@ -168,6 +170,7 @@ export class ControllerNode {
   /** Replaces the disk with an empty one and restarts. The new directory id makes the node a different voter. */
   replaceDisk(): Promise<void> {
     return this.machine.repair(() => {
+      this.options.checkers.durableCommit.beforeLoss(this.nodeId);
       this.machine.disk.wipe();
       this.machine.decay.replaced();
       this.#votersBeforeCorruption = undefined;
@@ -246,7 +249,10 @@ export class ControllerNode {
     const { world, clusterId, nodeId, plant, checkers, habits = NO_SNAPSHOTS } = this.options;
     this.#snapshots.starts(this.machine.disk);
     const restored = this.#votes();
-    if (restored !== undefined) checkers.durableVotes.starts(nodeId, this.directoryId, restored);
+    const checkVote = (): void => checkers.durableVotes.starts(nodeId, this.directoryId, restored ?? NO_VOTE);
+    // A corrupt quorum-state loses no vote if the controller fails to start.
+    const mayBeCorrupt = restored === undefined && this.machine.decay.isCorrupt;
+    if (!mayBeCorrupt) checkVote();
     if (restored?.leaderId === nodeId) checkers.whoVotes.hasLed(nodeId, restored.leaderEpoch);
     if (restored?.votedId === nodeId) checkers.whoVotes.wasCandidate(restored.leaderEpoch);
     const server = incarnation.network.server(CONTROLLER_PORT);
@@ -298,6 +304,7 @@ export class ControllerNode {
     driver.start().then(
       () => {
         if (!incarnation.isAlive()) return;
+        if (mayBeCorrupt) checkVote();
         this.machine.decay.loaded();
         this.#recovered = true;
         controller.start();

@@ -62,10 +62,7 @@ export class SimulatedQuorum {
     this.#world = world;
     this.#random = random;
     this.clusterId = options.clusterId ?? uuidFromBytes(random.bytes(16));
-    this.checkers = createQuorumCheckers(world, ({ voterId, directoryId }) => {
-      const voter = this.nodes.find((node) => node.nodeId === voterId && node.directoryId === directoryId);
-      return voter?.machine.decay.wasCorrupted === true ? undefined : voter?.disk;
-    });
+    this.checkers = createQuorumCheckers(world);
     const drawn = slowDisks ? { min: 1, max: 30 } : { min: 0.2, max: 3 };
     const syncLatencyMs = options.equalDisks === true ? { min: drawn.max, max: drawn.max } : drawn;
     const clocks = random.fork('clocks');

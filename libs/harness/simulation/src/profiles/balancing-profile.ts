@@ -72,9 +72,7 @@ class GrowingCluster {
     this.world = world;
     this.#random = random;
     this.#guarantee = drawDurabilityGuarantee(random, world.choices);
-    const checkers = createQuorumCheckers(world, ({ voterId }) => {
-      return this.nodes.controllers.find(({ nodeId }) => nodeId === voterId)?.disk;
-    });
+    const checkers = createQuorumCheckers(world);
     this.#checkers = checkers;
     const hasRacks = world.choices.setting('racks', random.chance(0.5), [false]);
     this.nodes = createClusterNodes({

@@ -49,9 +49,7 @@ export async function runBitRotSeed(seed: number, options: ProfileOptions = {}):
   const world = createWorld(seed, options);
   const random = world.random.fork('bit rot profile');
   const clusterId = uuidFromBytes(random.bytes(16));
-  const checkers = createQuorumCheckers(world, ({ voterId }) => {
-    return nodes.controllers.find(({ nodeId }) => nodeId === voterId)?.disk;
-  });
+  const checkers = createQuorumCheckers(world);
   const reads = drawDiskReads(world);
   const nodes: ClusterNodes = createClusterNodes({
     world,

@@ -123,9 +123,7 @@ class SimulatedCluster {
     this.#random = random;
     this.#guarantee = drawDurabilityGuarantee(random, world.choices);
     const clusterId = uuidFromBytes(random.bytes(16));
-    this.#checkers = createQuorumCheckers(world, ({ voterId }) => {
-      return this.controllers.find(({ nodeId }) => nodeId === voterId)?.disk;
-    });
+    this.#checkers = createQuorumCheckers(world);
     const nodes = createClusterNodes({
       world,
       random,

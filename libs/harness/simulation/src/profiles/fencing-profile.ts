@@ -69,9 +69,7 @@ class FencingCluster {
   ) {
     const random = world.random.fork('fencing profile');
     this.#random = random;
-    this.#checkers = createQuorumCheckers(world, ({ voterId }) => {
-      return this.#nodes.controllers.find(({ nodeId }) => nodeId === voterId)?.disk;
-    });
+    this.#checkers = createQuorumCheckers(world);
     this.#minIsr = world.choices.setting('min ISR', pickOne(random, [1, 2, 2, 3]), []);
     const minIsr = { 'min.insync.replicas': `${this.#minIsr}` };
     const isOfBrokers = world.choices.setting('brokers set the min ISR', random.chance(0.5), [false]);

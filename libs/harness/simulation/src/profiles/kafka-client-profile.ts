@@ -1,6 +1,6 @@
 import { OFFSETS_TOPIC } from '@milena/metadata';
 import { uuidFromBytes } from '@milena/model';
-import { createQuorumCheckers, type QuorumCheckers } from '../checkers/quorum-checkers';
+import { createQuorumCheckers } from '../checkers/quorum-checkers';
 import { drawDurabilityGuarantee } from '../durability-guarantee';
 import { ClusterFaults } from '../faults/cluster-faults';
 import { createClusterNodes } from '../nodes/cluster-nodes';
@@ -26,9 +26,7 @@ export async function runKafkaClientSeed(seed: number, options: ProfileOptions =
   const world = createWorld(seed, options);
   const random = world.random.fork('kafka-client profile');
   const guarantee = drawDurabilityGuarantee(random, world.choices);
-  const checkers: QuorumCheckers = createQuorumCheckers(world, ({ voterId }) => {
-    return controllers.find(({ nodeId }) => nodeId === voterId)?.disk;
-  });
+  const checkers = createQuorumCheckers(world);
   const { controllers, brokers, strayProposals } = createClusterNodes({
     world,
     random,

@@ -74,9 +74,7 @@ class MachinesCluster {
   ) {
     const random = world.random.fork('machines profile');
     this.#random = random;
-    this.#checkers = createQuorumCheckers(world, ({ voterId }) => {
-      return this.nodes.controllers.find(({ nodeId }) => nodeId === voterId)?.disk;
-    });
+    this.#checkers = createQuorumCheckers(world);
     this.nodes = createSharedMachineNodes({
       world,
       random,
@@ -172,7 +170,7 @@ class MachinesCluster {
       controllers: this.#controllerEndpoints,
       machines: nodes.machines,
       image: this.#image,
-      onManualAssignment: (partition) => this.#placement.assignedManually(partition),
+      onManualAssignment: (partition, replicas) => this.#placement.assignedManually(partition, replicas),
     });
     const operating = operator.run();
     void this.#outages.run();

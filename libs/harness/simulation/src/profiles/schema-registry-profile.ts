@@ -1,6 +1,7 @@
+import type { MetadataImage } from '@milena/metadata';
 import { uuidFromBytes } from '@milena/model';
 import { sleep } from '@milena/platform';
-import { createQuorumCheckers, type QuorumCheckers } from '../checkers/quorum-checkers';
+import { createQuorumCheckers } from '../checkers/quorum-checkers';
 import { syncedGuarantee } from '../durability-guarantee';
 import { ClusterFaults } from '../faults/cluster-faults';
 import { RegistryFaults } from '../faults/registry-faults';
@@ -34,9 +35,7 @@ export async function runSchemaRegistrySeed(seed: number, options: ProfileOption
   const random = world.random.fork('schema-registry profile');
   // With 1, the topic is one that another registry has left, and the assumption of fresh reads is false (decision 84).
   const promise = syncedGuarantee(world.choices.setting('min in-sync replicas', random.chance(0.2) ? 1 : 2, [2]));
-  const checkers: QuorumCheckers = createQuorumCheckers(world, ({ voterId }) => {
-    return controllers.find(({ nodeId }) => nodeId === voterId)?.disk;
-  });
+  const checkers = createQuorumCheckers(world);
   const { controllers, brokers, strayProposals } = createClusterNodes({
     world,
     random,
@@ -48,15 +47,20 @@ export async function runSchemaRegistrySeed(seed: number, options: ProfileOption
   });
   const bootstrap = brokers.map(({ endpoint }) => endpoint);
   const registries = [1, 2, 3].map((number) => new RegistryNode({ world, host: `registry-${number}`, bootstrap }));
+  const image = () => checkers.truth.image;
+  const partitionIn = (metadata: MetadataImage | undefined) => metadata?.topicByName(SCHEMAS_TOPIC)?.partition(0);
+  /** Whether a serving broker has yet to learn of the latest leader epoch, and so may respond as a deposed leader. */
+  const hasStaleBroker = () =>
+    brokers.some(
+      (broker) => broker.isServing && partitionIn(broker.image())?.leaderEpoch !== partitionIn(image())?.leaderEpoch,
+    );
   let isHealed = false;
   const clients = new SchemaClients({
     world,
     registries,
-    hasFreshReads: () => isHealed || promise.minInsyncReplicas > 1,
+    hasFreshReads: () => isHealed || promise.minInsyncReplicas > 1 || !hasStaleBroker(),
   });
-  const image = () => checkers.truth.image;
-  const leader = () =>
-    brokers.find(({ nodeId }) => nodeId === image().topicByName(SCHEMAS_TOPIC)?.partition(0)?.leader)?.host;
+  const leader = () => brokers.find(({ nodeId }) => nodeId === partitionIn(image())?.leader)?.host;
 
   async function play(run: (forMs: number) => Promise<void>): Promise<void> {
     const until: Until = (complaint, done) => untilDone(world, run, done, { withinMs: RECOVERY_MS, complaint });

@@ -28,6 +28,8 @@ const FAULTY_MS = 10_000;
 const FAULTY_MS_SIMPLER = [500, 1_000, 2_000, 4_000, 6_000, 8_000];
 const CHECK_STATE_EVERY_MS = 1_000;
 const RECOVERY_MS = 15_000;
+/** A timestamp this far ahead of a broker's clock expires, and its objects are deleted, within `RECOVERY_MS`. */
+const DUE_WITHIN_MS = 5_000;
 
 const SESSION_KEYS = { 'broker.session.timeout.ms': `${SESSION_MS}`, 'broker.heartbeat.interval.ms': '300' };
 const BROKER_KEYS = {
@@ -81,9 +83,7 @@ class TieredStorageCluster {
     this.world = world;
     this.#random = random;
     this.#guarantee = drawDurabilityGuarantee(random, world.choices);
-    this.#quorum = createQuorumCheckers(world, ({ voterId }) => {
-      return this.#nodes.controllers.find(({ nodeId }) => nodeId === voterId)?.disk;
-    });
+    this.#quorum = createQuorumCheckers(world);
     this.#storeFaults = new ObjectStoreFaults({
       world,
       service,
@@ -203,8 +203,8 @@ class TieredStorageCluster {
   async #untilNone(run: Run, find: (cluster: TieredCluster) => string | undefined): Promise<void> {
     const { world, checkers } = this;
     const { brokers } = this.#nodes;
-    const hasWrongClocks = world.marks.has('storm: jump clock');
-    const problem = (): string | undefined => find({ checkers, brokers, image: this.#image, hasWrongClocks });
+    const dueUntilMs = new Map(brokers.map(({ nodeId, machine }) => [nodeId, machine.wallMs + DUE_WITHIN_MS]));
+    const problem = (): string | undefined => find({ checkers, brokers, image: this.#image, dueUntilMs });
     await untilNone(world, run, problem, RECOVERY_MS);
   }
 

@@ -42,7 +42,7 @@ export interface PlacementOperatorOptions {
   /** Returns the latest committed metadata image. */
   image(): MetadataImage;
   /** Called before the operator puts two replicas of a partition on one machine. */
-  onManualAssignment(partition: TopicPartition): void;
+  onManualAssignment(partition: TopicPartition, replicas: readonly number[]): void;
 }
 
 /** Requests every kind of change that places replicas, whatever is down or in progress. Rejections are expected. */
@@ -130,7 +130,7 @@ export class PlacementOperator {
         return callController(this.#channel, setBrokerModeRpc, { ...REQUEST, ...LIMITS, ...change });
       }
       case 'assign manually': {
-        this.options.onManualAssignment({ topic: TRAFFIC_TOPIC, partition: 0 });
+        this.options.onManualAssignment({ topic: TRAFFIC_TOPIC, partition: 0 }, operation.to);
         const topics = [{ name: TRAFFIC_TOPIC, partitions: [{ partition: 0, target: operation.to }] }];
         const request = { ...REQUEST, topics, allowReplicationFactorChange: true };
         return callController(this.#channel, alterPartitionReassignmentsRpc, request);

@@ -1,5 +1,6 @@
 import type { MetadataImage } from '@milena/metadata';
-import { topicPartitionName } from '@milena/model';
+import { NO_NODE, topicPartitionName } from '@milena/model';
+import { batchesOf, type BatchView } from '@milena/record-batch';
 import { configured } from '../../configured';
 import type { BrokerNode } from '../../nodes/broker-node';
 import { contentOf } from '../../read-log';
@@ -12,8 +13,11 @@ export interface TieredCluster {
   readonly checkers: TieringCheckers;
   readonly brokers: readonly BrokerNode[];
   readonly image: MetadataImage;
-  /** Whether a wall clock has jumped, after which timestamps may lie in the future for minutes. */
-  readonly hasWrongClocks: boolean;
+  /**
+   * By node id: the latest timestamp that expires in time by that broker's wall clock. After a clock has jumped, others
+   * lie in its future for minutes.
+   */
+  readonly dueUntilMs: ReadonlyMap<number, number>;
 }
 
 /** Describes a transaction that is open although the remote log has its outcome (TS7); undefined if there is none. */
@@ -42,10 +46,10 @@ export function findBacklog(cluster: TieredCluster): string | undefined {
 }
 
 function remoteBacklog(cluster: TieredCluster, tiered: TieredPartition): string | undefined {
-  const { checkers, brokers, image, hasWrongClocks } = cluster;
+  const { checkers, brokers, image, dueUntilMs } = cluster;
   const { topicId, topic, partition, remote } = tiered;
   const { segments, history } = remote;
-  const leader = image.partition(topicId, partition)?.leader;
+  const leader = image.partition(topicId, partition)?.leader ?? NO_NODE;
   const log = brokers.find(({ nodeId }) => nodeId === leader)?.replica(tiered);
   if (log === undefined) return 'has no leader';
   const isTiered = isEnabled(image, topic);
@@ -62,27 +66,35 @@ function remoteBacklog(cluster: TieredCluster, tiered: TieredPartition): string 
   }
   const [first, ...later] = segments;
   if (first === undefined) return undefined;
-  const isTooOld = configured(image, topic, 'retention.ms') !== undefined && !hasWrongClocks;
+  // The segment's timestamp also covers records that were deleted before its upload.
+  const timestamp = Math.min(first.retentionTimestamp, latestTimestamp(chainFrom(history.remoteLast, 0)));
+  const isTooOld =
+    configured(image, topic, 'retention.ms') !== undefined && timestamp <= (dueUntilMs.get(leader) ?? Infinity);
   const bytesMax = Number(configured(image, topic, 'retention.bytes') ?? Infinity);
   const isTooLarge = later.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) > bytesMax;
   const isExpired = isTooOld || isTooLarge || first.endOffset <= log.logStartOffset;
   return isExpired ? `has retained the expired remote segment at ${first.baseOffset}` : undefined;
 }
 
-function localBacklog({ brokers, image, hasWrongClocks }: TieredCluster, tiered: TieredPartition): string | undefined {
+function localBacklog({ brokers, image, dueUntilMs }: TieredCluster, tiered: TieredPartition): string | undefined {
   const limit = (key: string): number => Number(configured(image, tiered.topic, key) ?? -2);
-  const isTooOld = limit('local.retention.ms') >= 0 && !hasWrongClocks;
   const bytesMax = limit('local.retention.bytes') >= 0 ? limit('local.retention.bytes') : Infinity;
   for (const broker of brokers) {
     const log = broker.replica(tiered);
     if (log === undefined || log.topicId !== tiered.topicId || log.segmentCount < 2) continue;
     const { disk } = broker.machine;
-    const later = disk
+    const [first = '', ...later] = disk
       .list(log.dir)
-      .filter((name) => name.endsWith('.log'))
-      .slice(1);
-    const laterBytes = later.reduce((sum, name) => sum + contentOf(disk, `${log.dir}/${name}`).length, 0);
+      .flatMap((name) => (name.endsWith('.log') ? [`${log.dir}/${name}`] : []));
+    const laterBytes = later.reduce((sum, path) => sum + contentOf(disk, path).length, 0);
+    // A segment with a timestamp in the future counts from its last write.
+    const timestamp = Math.min(latestTimestamp([...batchesOf(contentOf(disk, first))]), disk.modifiedMs(first));
+    const isTooOld = limit('local.retention.ms') >= 0 && timestamp <= (dueUntilMs.get(broker.nodeId) ?? Infinity);
     if (isTooOld || laterBytes > bytesMax) return `has ${log.segmentCount} segments on ${broker.host}`;
   }
   return undefined;
+}
+
+function latestTimestamp(batches: readonly BatchView[]): number {
+  return Math.max(...batches.map(({ header }) => header.maxTimestamp));
 }

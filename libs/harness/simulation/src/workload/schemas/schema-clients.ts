@@ -66,6 +66,7 @@ export class SchemaClients {
 
   /** Checks everything that was acknowledged at an instance. Resolves when the instance has responded to all of it. */
   async verifyAt(node: RegistryNode): Promise<void> {
+    const deleted = new Set(this.history.subjects.filter(({ state }) => state === 'deleted'));
     await this.#repeat(node, async (registry) => (await this.#readLatest(registry, node)) !== undefined);
     const versions = [...this.history.chain.keys()].map((version) =>
       this.#repeat(node, async (registry) => {
@@ -75,7 +76,7 @@ export class SchemaClients {
       }),
     );
     const subjects = this.history.subjects.map((known) =>
-      this.#repeat(node, (registry) => this.#read(registry, node, known)),
+      this.#repeat(node, (registry) => this.#read(registry, node, known, deleted.has(known))),
     );
     await Promise.all([...versions, ...subjects]);
   }
@@ -155,15 +156,22 @@ export class SchemaClients {
     return version;
   }
 
-  /** Reads a schema by its id, and then its subject. Returns false if the instance is unavailable. */
-  async #read(registry: RegistryOperations, { host }: RegistryNode, known: KnownSubject): Promise<boolean> {
+  /**
+   * Reads a schema by its id, and then its subject. Returns false if the instance is unavailable. A lookup that finds an id
+   * responds from memory, so it must fail only if the instance has read the topic since the deletion (`knowsDeletion`).
+   */
+  async #read(
+    registry: RegistryOperations,
+    { host }: RegistryNode,
+    known: KnownSubject,
+    knowsDeletion = false,
+  ): Promise<boolean> {
     const before = known.state;
     const isChecked = this.options.hasFreshReads();
     const schema = await registry.getSchema({ id: known.id }, CALLER);
+    if (!schema.ok && !isNotFound(schema)) return false;
     if (schema.ok) this.history.sawSchema(known.id, schema.value.text);
-    // A lookup that finds an id responds from memory, so it may not know of a deletion yet.
-    else if (!isNotFound(schema)) return false;
-    else if (isChecked) this.history.checkPresence(host, known, before, false);
+    if (schema.ok ? knowsDeletion : isChecked) this.history.checkPresence(host, known, before, schema.ok);
     const versions = await registry.listVersions({ subject: known.subject, deleted: 'include' }, CALLER);
     if (!versions.ok && !isNotFound(versions)) return false;
     if (isChecked) this.history.checkPresence(host, known, before, versions.ok);
