@@ -1,6 +1,6 @@
 import { offset, producerId, timestampMs, ZERO_OFFSET } from '@milena/model';
 import { createMemoryDisk } from '@milena/platform/testing';
-import { encodeBatch, encodeTransactionMarker, stampBatch } from '@milena/record-batch';
+import { batchesOf, encodeBatch, encodeTransactionMarker, stampBatch } from '@milena/record-batch';
 import { createWorld } from '../world';
 import { CommittedKeys } from './committed-keys';
 
@@ -22,24 +22,49 @@ function logOf(text: string): Buffer {
   return Buffer.concat(batches);
 }
 
-test.each([
-  ['rcr', 'rcr', false],
-  ['rcrc', '-crc', false],
-  ['rar', '-ar', false],
-  ['rcr', '-cr', true],
-  ['rcra', '-cra', true],
-])('compacting %s to %s is a violation: %s', (before, after, isViolation) => {
+type Change = 'compaction' | 'truncation' | 'restart';
+
+/** Shows the checker a replica whose log has each of the contents in turn, after a `change`. */
+function isViolation(change: Change, contents: readonly Buffer[], { lastEpoch = 0 } = {}): boolean {
   const world = createWorld(1);
   const disk = createMemoryDisk();
   disk.makeDirectory('/t-0');
-  const log = { dir: '/t-0', firstDirtyOffset: ZERO_OFFSET, truncations: 0 };
+  const state = { dir: '/t-0', firstDirtyOffset: ZERO_OFFSET, logEndOffset: ZERO_OFFSET, truncations: 0 };
+  let log = { ...state, epochAt: () => lastEpoch, producers: () => [] };
   const broker = { host: 'broker', machine: { disk }, replica: () => log };
   const checker = new CommittedKeys(world, [broker], [{ topic: 't', partition: 0 }]);
-  for (const [index, text] of [before, after].entries()) {
+  for (const [index, content] of contents.entries()) {
     disk.removeFile('/t-0/0.log');
-    disk.open('/t-0/0.log', { create: true }).pwrite(logOf(text), 0);
-    log.firstDirtyOffset = offset(index);
+    disk.open('/t-0/0.log', { create: true }).pwrite(content, 0);
+    if (change === 'compaction') log.firstDirtyOffset = offset(index);
+    else if (change === 'truncation') log.truncations = index;
+    else log = { ...log };
+    log.logEndOffset = [...batchesOf(content)].at(-1)?.header.nextOffset ?? ZERO_OFFSET;
     checker.check();
   }
-  expect(world.violation !== undefined).toBe(isViolation);
+  return world.violation !== undefined;
+}
+
+test.each<[Change, string, string, boolean]>([
+  ['compaction', 'rcr', 'rcr', false],
+  ['compaction', 'rcrc', '-crc', false],
+  ['compaction', 'rar', '-ar', false],
+  ['compaction', 'rcr', '-cr', true],
+  ['compaction', 'rcra', '-cra', true],
+  ['truncation', 'rcrc', '-cr', false],
+  ['truncation', 'rcrr', '-cr', true],
+  ['restart', 'rcrc', '-cr', false],
+  ['restart', 'rcr', '-cr', true],
+])('a %s from %s to %s is a violation: %s', (change, before, after, expected) => {
+  expect(isViolation(change, [logOf(before), logOf(after)])).toBe(expected);
+});
+
+test('accepts a log in which another leader has replaced the commit marker', () => {
+  expect(isViolation('truncation', [logOf('rc'), logOf('ra')], { lastEpoch: 1 })).toBe(false);
+});
+
+test('compares a log that had a corrupt batch with its last intact state', () => {
+  const corrupt = logOf('rcr');
+  corrupt.writeUInt8(corrupt.readUInt8(corrupt.length - 1) ^ 1, corrupt.length - 1);
+  expect(isViolation('restart', [logOf('rcr'), corrupt, logOf('-cr')])).toBe(true);
 });

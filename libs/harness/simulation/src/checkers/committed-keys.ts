@@ -1,15 +1,17 @@
-import { MalformedInput } from '@milena/bytes';
 import type { PartitionLog } from '@milena/log-store';
-import { topicPartitionName, type TopicPartition } from '@milena/model';
+import { offset, topicPartitionName, type TopicPartition } from '@milena/model';
 import type { Disk } from '@milena/platform';
-import { batchesOf, decodeRecords, readTransactionMarker, verifyCrc } from '@milena/record-batch';
-import { contentOf } from '../read-log';
+import { contentOf, intactBatches } from '../read-log';
 import type { World } from '../world';
+import { compactedKeys, type CommittedRecord, type CompactedKeys } from './compacted-keys';
 
 const INVARIANT = 'P21 compaction retains the committed record of a key';
 
-/** The state of a replica's log that tells when it was compacted or truncated. */
-export type WatchedLog = Pick<PartitionLog, 'dir' | 'firstDirtyOffset' | 'truncations'>;
+/** The state of a replica's log that tells when its committed keys may have changed. */
+export type WatchedLog = Pick<
+  PartitionLog,
+  'dir' | 'firstDirtyOffset' | 'truncations' | 'logEndOffset' | 'epochAt' | 'producers'
+>;
 
 /** A broker, as far as `CommittedKeys` reads it. */
 export interface WatchedBroker {
@@ -18,83 +20,74 @@ export interface WatchedBroker {
   replica(partition: TopicPartition): WatchedLog | undefined;
 }
 
-/** The keys of a log, each with the offset of a committed record, or undefined if it has only open or aborted ones. */
-type Keys = ReadonlyMap<string, number | undefined>;
-
+/** A replica at its last check. */
 interface Observation {
+  readonly log: WatchedLog;
   readonly firstDirtyOffset: number;
   readonly truncations: number;
-  readonly keys: Keys | undefined;
+  logEndOffset: number;
+  readonly openTransactions: string;
+  /** The keys that the replica had when all its batches were last intact. */
+  readonly keys: CompactedKeys;
 }
 
 /**
- * Checks P21 after every compaction of a replica: a record of an open or aborted transaction never replaces the
- * committed record of its key. Clients rarely see such a loss, because a coordinator serves from memory and the next
- * commit writes the key again. The checker therefore reads the files.
+ * Checks P21: a record of an open or aborted transaction never replaces the committed record of its key, as long as the
+ * replica has the offset of that commit. Clients rarely see such a loss, because a coordinator serves from memory and the
+ * next commit writes the key again. The checker therefore reads the files.
  */
 export class CommittedKeys {
-  readonly #observations = new WeakMap<WatchedLog, Observation>();
+  readonly #replicas: readonly { broker: WatchedBroker; partition: TopicPartition; seen?: Observation }[];
 
   constructor(
     private readonly world: Pick<World, 'report'>,
-    private readonly brokers: readonly WatchedBroker[],
-    private readonly partitions: readonly TopicPartition[],
-  ) {}
+    brokers: readonly WatchedBroker[],
+    partitions: readonly TopicPartition[],
+  ) {
+    this.#replicas = brokers.flatMap((broker) => partitions.map((partition) => ({ broker, partition })));
+  }
 
-  /** Call after every event. Reads a log only if it is new, or was compacted or truncated since the last call. */
+  /** Call after every event. Reads a log only after a restart, a compaction, a truncation, or a change of its transactions. */
   check(): void {
-    for (const broker of this.brokers) {
-      for (const partition of this.partitions) this.#checkReplica(broker, partition);
+    for (const replica of this.#replicas) {
+      const { broker, partition, seen } = replica;
+      const log = broker.replica(partition);
+      if (log === undefined || (seen !== undefined && !hasChanged(log, seen))) continue;
+      const keys = readKeys(broker.machine.disk, log.dir);
+      const { firstDirtyOffset, truncations, logEndOffset } = log;
+      const state = { firstDirtyOffset, truncations, logEndOffset, openTransactions: openTransactionsOf(log) };
+      replica.seen = { log, ...state, keys: keys ?? seen?.keys ?? new Map() };
+      for (const [key, record] of keys ?? []) {
+        const lost = record === undefined ? seen?.keys.get(key) : undefined;
+        if (lost === undefined || !hasOffset(log, lost.commit)) continue;
+        const text = `has only uncommitted records of the key that was committed at offset ${lost.offset}`;
+        this.world.report(INVARIANT, `${topicPartitionName(partition)}: ${broker.host} ${text}`);
+      }
     }
   }
+}
 
-  #checkReplica(broker: WatchedBroker, partition: TopicPartition): void {
-    const log = broker.replica(partition);
-    if (log === undefined) return;
-    const { firstDirtyOffset, truncations } = log;
-    const before = this.#observations.get(log);
-    if (before?.firstDirtyOffset === firstDirtyOffset && before.truncations === truncations) return;
-    const keys = readKeys(broker.machine.disk, log.dir);
-    this.#observations.set(log, { firstDirtyOffset, truncations, keys });
-    // A truncation may remove a commit marker.
-    if (before?.truncations !== truncations) return;
-    for (const [key, at] of keys ?? []) {
-      const lost = at === undefined ? before.keys?.get(key) : undefined;
-      if (lost === undefined) continue;
-      const text = `has only uncommitted records of the key that was committed at offset ${lost}`;
-      this.world.report(INVARIANT, `${topicPartitionName(partition)}: ${broker.host} ${text}`);
-    }
-  }
+function hasChanged(log: WatchedLog, seen: Observation): boolean {
+  if (log !== seen.log || log.firstDirtyOffset !== seen.firstDirtyOffset || log.truncations !== seen.truncations)
+    return true;
+  if (log.logEndOffset === seen.logEndOffset) return false;
+  seen.logEndOffset = log.logEndOffset;
+  return openTransactionsOf(log) !== seen.openTransactions;
+}
+
+function openTransactionsOf(log: WatchedLog): string {
+  return Array.from(log.producers(), (each) => each.currentTxnFirstOffset).join();
+}
+
+/** Whether no truncation or crash has removed an offset of a leader epoch from the log. Compaction may have. */
+function hasOffset(log: WatchedLog, commit: CommittedRecord['commit']): boolean {
+  return commit.offset < log.logEndOffset && log.epochAt(offset(commit.offset)) === commit.epoch;
 }
 
 /** Returns the keys in a partition directory, or undefined if a batch is corrupt. */
-function readKeys(disk: Disk, dir: string): Keys | undefined {
+function readKeys(disk: Disk, dir: string): CompactedKeys | undefined {
   const names = disk.exists(dir) ? disk.list(dir).filter((name) => name.endsWith('.log')) : [];
-  try {
-    return keysOf(Buffer.concat(names.map((name) => contentOf(disk, `${dir}/${name}`))));
-  } catch (error) {
-    if (error instanceof MalformedInput) return undefined;
-    throw error;
-  }
-}
-
-function keysOf(batches: Buffer): Keys | undefined {
-  const keys = new Map<string, number | undefined>();
-  const pendingByProducer = new Map<number, Map<string, number>>();
-  for (const { header, bytes } of batchesOf(batches)) {
-    if (!verifyCrc(bytes)) return undefined;
-    const pending = pendingByProducer.get(header.producerId) ?? new Map<string, number>();
-    if (header.isControl) {
-      if (readTransactionMarker(bytes)?.outcome === 'commit') for (const [key, at] of pending) keys.set(key, at);
-      pendingByProducer.delete(header.producerId);
-      continue;
-    }
-    if (header.isTransactional) pendingByProducer.set(header.producerId, pending);
-    for (const record of decodeRecords(bytes)) {
-      const key = record.key?.toString('hex') ?? '';
-      if (header.isTransactional) pending.set(key, record.offset);
-      keys.set(key, header.isTransactional ? keys.get(key) : record.offset);
-    }
-  }
-  return keys;
+  const batches = Buffer.concat(names.map((name) => contentOf(disk, `${dir}/${name}`)));
+  const intactBytes = intactBatches(batches).reduce((sum, { sizeInBytes }) => sum + sizeInBytes, 0);
+  return intactBytes === batches.length ? compactedKeys(batches) : undefined;
 }

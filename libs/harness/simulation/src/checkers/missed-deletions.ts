@@ -1,8 +1,8 @@
 import type { PartitionLog } from '@milena/log-store';
 import { NO_OFFSET, topicPartitionName, type Offset, type TopicPartition } from '@milena/model';
-import { batchesOf, decodeRecords } from '@milena/record-batch';
 import type { BrokerNode } from '../nodes/broker-node';
 import type { World } from '../world';
+import { compactedKeys, type CompactedKeys } from './compacted-keys';
 
 const INVARIANT = 'P20 no replica misses a tombstone or a transaction marker';
 
@@ -21,9 +21,9 @@ export function checkNoDeletionMissed(
       for (const other of replicas) {
         const report = (text: string): void =>
           world.report(INVARIANT, `${topicPartitionName(partition)}: ${replica.host} ${text}, unlike ${other.host}`);
-        for (const [key, at] of replica.keys) {
-          if (at !== undefined && at < other.log.logEndOffset && !other.keys.has(key))
-            report(`still has the key of offset ${at}`);
+        for (const [key, record] of replica.keys) {
+          if (record?.isTombstone !== false || record.commit.offset >= other.log.logEndOffset) continue;
+          if (other.keys.get(key) === undefined) report(`still has the key of offset ${record.offset}`);
         }
         if (replica.log.logEndOffset !== other.log.logEndOffset) continue;
         for (const at of replica.open) if (!other.open.includes(at)) report(`has an open transaction at offset ${at}`);
@@ -32,19 +32,15 @@ export function checkNoDeletionMissed(
   }
 }
 
-/** Returns all keys of a log, each with its last offset if that holds a value outside a transaction. */
-function keysOf(log: PartitionLog): ReadonlyMap<string, Offset | undefined> {
-  const keys = new Map<string, Offset | undefined>();
+function keysOf(log: PartitionLog): CompactedKeys {
+  const batches: Buffer[] = [];
   for (let from = log.logStartOffset; from < log.logEndOffset;) {
     const read = log.read({ from, upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true });
     if (!read.ok || read.value.records.length === 0) break;
-    for (const { header, bytes } of batchesOf(read.value.records)) {
-      for (const { key, value, offset } of header.isControl ? [] : decodeRecords(bytes))
-        keys.set(key?.toString('hex') ?? '', value === null || header.isTransactional ? undefined : offset);
-    }
+    batches.push(read.value.records);
     from = read.value.nextOffset;
   }
-  return keys;
+  return compactedKeys(Buffer.concat(batches));
 }
 
 function openTransactionsOf(log: PartitionLog): readonly Offset[] {

@@ -22,14 +22,26 @@ export function checkReplicasMatch(
   for (const partition of partitions) {
     const replicas = replicasOf(brokers, partition);
     checkLogMatching(world, replicas);
-    for (const broker of brokers) {
-      const log = broker.replica(partition);
-      if (log === undefined || log.failure !== undefined) continue;
-      const wrong = replicas.get(broker.host)?.find((batch) => hasWrongEpoch(log, batch, mayHaveReturned));
-      if (wrong === undefined) continue;
-      const text = `the batch at ${wrong.baseOffset} has epoch ${wrong.epoch}, but the cache has ${log.epochAt(offset(wrong.lastOffset))}`;
-      world.report('P6 leader epoch cache matches the log', `${broker.host} ${topicPartitionName(partition)}: ${text}`);
-    }
+    checkEpochCaches(world, { brokers, partition, replicas }, mayHaveReturned);
+  }
+}
+
+function checkEpochCaches(
+  world: World,
+  {
+    brokers,
+    partition,
+    replicas,
+  }: { brokers: readonly BrokerNode[]; partition: TopicPartition; replicas: ReadonlyMap<string, readonly BatchMark[]> },
+  mayHaveReturned: MayHaveReturned,
+): void {
+  for (const broker of brokers) {
+    const log = broker.replica(partition);
+    if (log === undefined || log.failure !== undefined) continue;
+    const wrong = replicas.get(broker.host)?.find((batch) => hasWrongEpoch(log, batch, mayHaveReturned));
+    if (wrong === undefined) continue;
+    const text = `the batch at ${wrong.baseOffset} has epoch ${wrong.epoch}, but the cache has ${log.epochAt(offset(wrong.lastOffset))}`;
+    world.report('P6 leader epoch cache matches the log', `${broker.host} ${topicPartitionName(partition)}: ${text}`);
   }
 }
 
@@ -40,13 +52,17 @@ function hasWrongEpoch(log: PartitionLog, batch: BatchMark, mayHaveReturned: May
   return first >= log.logStartOffset && !mayHaveReturned(log, batch);
 }
 
-/** Checks log matching (P4) for compacted partitions, on the batches that all replicas still have. */
+/** Checks log matching (P4) for compacted partitions, on the batches that all replicas still have, and P6. */
 export function checkCompactedReplicasMatch(
   world: World,
   brokers: readonly BrokerNode[],
   partitions: readonly TopicPartition[],
 ): void {
-  for (const partition of partitions) checkLogMatching(world, comparableParts(replicasOf(brokers, partition)));
+  for (const partition of partitions) {
+    const replicas = replicasOf(brokers, partition);
+    checkLogMatching(world, comparableParts(replicas));
+    checkEpochCaches(world, { brokers, partition, replicas }, () => false);
+  }
 }
 
 /** Checks P4: once no request is in flight, all replicas hold the same batches. */
