@@ -31,6 +31,9 @@ function imageAt(at: number, state?: Partial<PartitionRecord>): MetadataImage {
 
 describe('ZookeeperPrefix', () => {
   const shrunk = { isr: [1], partitionEpoch: 1 };
+  const ledBy = (leader: number) => ({
+    state: () => ({ leader, leaderEpoch: 0, isr: [1, 2], leaderRecoveryState: 'RECOVERED' as const }),
+  });
 
   it.each([
     ['the loaded state before the first write', {}, -1, true],
@@ -42,15 +45,29 @@ describe('ZookeeperPrefix', () => {
     ['an uncommitted state', { isr: [1], partitionEpoch: 2 }, 10, false],
   ])('checks %s', (_, stored, upTo, isValid) => {
     const world = createWorld(1);
-    const prefix = new ZookeeperPrefix(world);
+    const prefix = new ZookeeperPrefix(world, ledBy(1));
     for (const image of [imageAt(10, {}), imageAt(20, shrunk), imageAt(30)]) prefix.committed(image);
     prefix.check(imageAt(0, stored), upTo);
     expect(world.violation?.invariant).toBe(isValid ? undefined : 'M1 ZooKeeper holds a prefix');
   });
 
+  it.each([
+    ['the leader that the load has cleared', 1, { leader: NO_NODE }, {}, true],
+    ['no leader for a loaded partition that has one', NO_NODE, {}, {}, false],
+    ['no leader after a change that has one', NO_NODE, {}, shrunk, false],
+    ['a leader after a change that has none', 1, {}, { ...shrunk, leader: NO_NODE }, false],
+  ])('checks a znode with %s', (_, leader, loaded, changed, isValid) => {
+    const world = createWorld(1);
+    const prefix = new ZookeeperPrefix(world, ledBy(leader));
+    prefix.committed(imageAt(10, loaded));
+    prefix.committed(imageAt(20, { ...loaded, ...changed }));
+    prefix.check(imageAt(0, changed), 20);
+    expect(world.violation?.invariant).toBe(isValid ? undefined : 'M1 ZooKeeper holds a prefix');
+  });
+
   it('reports a topic that ZooKeeper lacks', () => {
     const world = createWorld(1);
-    const prefix = new ZookeeperPrefix(world);
+    const prefix = new ZookeeperPrefix(world, ledBy(1));
     prefix.committed(imageAt(10, {}));
     prefix.check(imageAt(0), 10);
     expect(world.violation?.message).toContain('ZooKeeper has nothing for topic events');

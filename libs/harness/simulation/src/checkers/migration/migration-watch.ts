@@ -67,7 +67,7 @@ export class MigrationWatch {
 
   /** Starts to follow the log of a new quorum. */
   beginAttempt(log: ReferenceMetadata): void {
-    const attempt = { log, prefix: new ZookeeperPrefix(this.world), isInCharge: false };
+    const attempt = { log, prefix: new ZookeeperPrefix(this.world, this.cluster.written), isInCharge: false };
     this.#attempt = attempt;
     log.watch((records, image) => this.#committed(attempt, records, image));
   }

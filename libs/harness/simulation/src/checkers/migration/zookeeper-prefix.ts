@@ -1,5 +1,9 @@
-import { aclKey, imageRecords, type MetadataImage, type MetadataRecord } from '@milena/metadata';
+import { aclKey, imageRecords, type MetadataImage, type MetadataRecord, type PartitionRecord } from '@milena/metadata';
+import { NO_NODE } from '@milena/model';
 import type { World } from '../../world';
+import type { WrittenPartitions } from '../zookeeper-mode/written-partitions';
+
+const INVARIANT = 'M1 ZooKeeper holds a prefix';
 
 /** The metadata that ZooKeeper stores, as one text per topic, partition, config, ACL, quota and so on. */
 type StoredValues = ReadonlyMap<string, string>;
@@ -12,11 +16,20 @@ type StoredValues = ReadonlyMap<string, string>;
 export class ZookeeperPrefix {
   /** The committed images since the load, oldest first. */
   readonly #history: { readonly offset: number; readonly values: StoredValues }[] = [];
+  /** The committed leaders, by partition and partition epoch; undefined where the load has cleared the leader. */
+  readonly #leaders = new Map<string, number | undefined>();
 
-  constructor(private readonly world: World) {}
+  constructor(
+    private readonly world: World,
+    private readonly written: Pick<WrittenPartitions, 'state'>,
+  ) {}
 
   /** Records a committed image. The first one is the result of the load. */
   committed(image: MetadataImage): void {
+    const isLoad = this.#history.length === 0;
+    for (const [key, { leader }] of partitionsOf(image)) {
+      if (!this.#leaders.has(key)) this.#leaders.set(key, isLoad && leader === NO_NODE ? undefined : leader);
+    }
     this.#history.push({ offset: image.provenance.offset, values: storedValues(image) });
   }
 
@@ -31,7 +44,18 @@ export class ZookeeperPrefix {
       if (allowed.some(({ values }) => values.get(key) === stored.get(key))) continue;
       const committed = new Set(allowed.map(({ values }) => values.get(key) ?? 'nothing'));
       const text = `ZooKeeper has ${stored.get(key) ?? 'nothing'} for ${key}; from offset ${oldest.offset} on, the log has`;
-      return this.world.report('M1 ZooKeeper holds a prefix', `${text} ${[...committed].join(', then ')}`);
+      return this.world.report(INVARIANT, `${text} ${[...committed].join(', then ')}`);
+    }
+    this.#checkLeaders(inZookeeper);
+  }
+
+  /** Reads the leaders from the znodes, because `inZookeeper` lacks those that have restarted or have left ZooKeeper. */
+  #checkLeaders(inZookeeper: MetadataImage): void {
+    for (const [key, { topicId, partitionId, partitionEpoch }] of partitionsOf(inZookeeper)) {
+      const stored = this.written.state(topicId, partitionId, partitionEpoch)?.leader;
+      const committed = this.#leaders.get(key);
+      if (stored === undefined || committed === undefined || stored === committed) continue;
+      this.world.report(INVARIANT, `ZooKeeper has leader ${stored} for ${key}, but the log has ${committed}`);
     }
   }
 }
@@ -41,6 +65,13 @@ export function isStoredAlike(left: MetadataImage, right: MetadataImage): boolea
   const values = storedValues(left);
   const others = storedValues(right);
   return values.size === others.size && [...values].every(([key, value]) => others.get(key) === value);
+}
+
+function* partitionsOf(image: MetadataImage): Iterable<readonly [key: string, record: PartitionRecord]> {
+  for (const record of imageRecords(image)) {
+    if (record.type === 'PartitionRecord')
+      yield [`${record.topicId}-${record.partitionId} in partition epoch ${record.partitionEpoch}`, record];
+  }
 }
 
 function storedValues(image: MetadataImage): StoredValues {
@@ -59,7 +90,6 @@ function storedEntries(record: MetadataRecord): readonly (readonly [key: string,
   const { topicId, partitionId, replicas, addingReplicas, removingReplicas, isr, leaderEpoch, partitionEpoch } = record;
   return [
     [`the replicas of ${topicId}-${partitionId}`, JSON.stringify({ replicas, addingReplicas, removingReplicas })],
-    // The leader is left out because loading clears one that has restarted. M2 covers it.
     [`the state of ${topicId}-${partitionId}`, JSON.stringify({ isr, leaderEpoch, partitionEpoch })],
   ];
 }
