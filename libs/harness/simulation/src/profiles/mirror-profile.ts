@@ -1,9 +1,7 @@
-import type { Uuid } from '@milena/model';
 import { sleep } from '@milena/platform';
 import { findUnhealthy } from '../checkers/find-unhealthy';
 import { MirrorCheckers } from '../checkers/mirror/mirror-checkers';
-import { findLag, findUnequalReplicas, mirrorPartitionsOf } from '../checkers/mirror/mirror-progress';
-import { checkCompactedReplicasMatch, checkReplicasMatch } from '../checkers/partition-replicas';
+import { findLag, findUnequalReplicas } from '../checkers/mirror/mirror-progress';
 import { drawDurabilityGuarantee, type DurabilityGuarantee } from '../durability-guarantee';
 import { LeaderLosses, REPLICA_LAG_MS, SESSION_MS } from '../faults/leader-losses';
 import { LinkFaults } from '../faults/link-faults';
@@ -240,16 +238,8 @@ class MirroredClusters {
 
   /** Checks P4 and P6 on the files of the mirror's replicas, and R5 on the images of its brokers. */
   #checkState(): void {
-    const { world, mirror, checkers } = this;
-    const { brokers, truth } = mirror;
-    const isDeleted = (id: Uuid | undefined) => id !== undefined && truth.image.topicById(id) === undefined;
-    for (const partition of mirrorPartitionsOf(truth.image)) {
-      const history = checkers.mirrorOf(partition);
-      // A broker that has missed the re-creation of a topic still has the directory of the former one.
-      const current = brokers.filter((node) => !isDeleted(node.replica(partition)?.topicId));
-      if (history?.options.source.isCompacted !== false) checkCompactedReplicasMatch(world, current, [partition]);
-      else checkReplicasMatch(world, current, [partition], (_, { baseOffset }) => baseOffset < history.logStartMax);
-    }
+    const { brokers, truth } = this.mirror;
+    this.checkers.checkReplicas();
     for (const node of brokers) {
       const image = node.image();
       if (image !== undefined) truth.checkImage(node.host, image);

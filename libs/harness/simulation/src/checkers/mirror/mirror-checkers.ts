@@ -5,6 +5,7 @@ import { configured } from '../../configured';
 import type { BrokerNode } from '../../nodes/broker-node';
 import type { World } from '../../world';
 import { batchAt, batchText, chainFrom, outcomesOf } from '../batch-chain';
+import { checkCompactedReplicasMatch, checkReplicasMatch } from '../partition-replicas';
 import type { ReferenceMetadata } from '../reference-metadata';
 import { ChangedLogs } from './changed-logs';
 import { MIRROR } from './invariants';
@@ -33,6 +34,7 @@ export class MirrorCheckers {
   isTruncationRequested = false;
   readonly #sources = new Map<Uuid, SourceTopic>();
   readonly #mirrors = new Map<Uuid, MirrorHistory[]>();
+  readonly #deletedMirrors = new Map<Uuid, readonly MirrorHistory[]>();
   /** By the id of a topic that is promoting: what each partition of its source had committed at the request. */
   readonly #promised = new Map<Uuid, readonly (SourceBatch | undefined)[]>();
   #image: MetadataImage;
@@ -40,7 +42,7 @@ export class MirrorCheckers {
   constructor(
     private readonly world: World,
     private readonly source: WatchedCluster,
-    mirror: WatchedCluster,
+    private readonly mirror: WatchedCluster,
   ) {
     this.#image = mirror.truth.image;
     const ofSource = ({ topicId = '', topicPartition }: PartitionLog) =>
@@ -71,6 +73,27 @@ export class MirrorCheckers {
     return this.#mirrors.get(this.#image.topicByName(topic)?.id ?? '')?.[partition];
   }
 
+  /**
+   * Checks P4 and P6 on the files of the mirror's replicas. A broker that has missed the re-creation of a topic still has
+   * the partitions of the former one, so replicas are compared by topic id.
+   */
+  checkReplicas(): void {
+    const { world, mirror } = this;
+    for (const [topicId, histories] of [...this.#mirrors, ...this.#deletedMirrors]) {
+      const isDeleted = this.#deletedMirrors.has(topicId);
+      for (const {
+        options: { partition, source },
+        logStartMax,
+      } of histories) {
+        const brokers = mirror.brokers.filter((broker) => broker.replica(partition)?.topicId === topicId);
+        // The log start offset of a deleted topic is no longer observed, and follows that of its source.
+        const deletedEnd = isDeleted ? source.logStartMax : logStartMax;
+        if (source.isCompacted) checkCompactedReplicasMatch(world, brokers, [partition]);
+        else checkReplicasMatch(world, brokers, [partition], (_, { baseOffset }) => baseOffset < deletedEnd);
+      }
+    }
+  }
+
   /** Checks MR7 for topics that were promoted while their source never paused: they have its last effective batch. */
   checkComplete(topicIds: Iterable<Uuid>): void {
     for (const history of [...topicIds].flatMap((id) => this.#mirrors.get(id) ?? [])) {
@@ -94,7 +117,11 @@ export class MirrorCheckers {
   #mirrorChanged(after: MetadataImage): void {
     const before = this.#image;
     this.#image = after;
-    for (const topicId of this.#mirrors.keys()) if (!after.topicById(topicId)) this.#mirrors.delete(topicId);
+    for (const [topicId, histories] of this.#mirrors) {
+      if (after.topicById(topicId) !== undefined) continue;
+      this.#mirrors.delete(topicId);
+      this.#deletedMirrors.set(topicId, histories);
+    }
     for (const topic of after.mirrorTopics.values()) {
       const { topicId, firstWritableEpoch = Infinity } = topic;
       const histories = this.#track(topic);
@@ -126,7 +153,9 @@ export class MirrorCheckers {
       if (source === undefined) return world.violated(MIRROR.batches, `the source never had ${name} with that id`);
       const isCompactedLocally =
         source.isCompacted && this.#image.mirrorLink(linkId)?.settings.compactsMirrors === true;
-      histories.push(new MirrorHistory({ world, name, source, hasRetention, isCompactedLocally }));
+      histories.push(
+        new MirrorHistory({ world, partition: { topic, partition }, source, hasRetention, isCompactedLocally }),
+      );
     }
     return histories;
   }

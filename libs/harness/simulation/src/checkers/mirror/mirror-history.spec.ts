@@ -65,7 +65,8 @@ function leader(epoch: number, batches: readonly BatchView[], logStart = 0): Rep
 function setUp({ isCompacted = false, isCompactedLocally = false } = {}) {
   const world = createWorld(1);
   const source = new SourceHistory(isCompacted);
-  const mirror = new MirrorHistory({ world, source, name: 'orders-0', hasRetention: false, isCompactedLocally });
+  const partition = { topic: 'orders', partition: 0 };
+  const mirror = new MirrorHistory({ world, source, partition, hasRetention: false, isCompactedLocally });
   return { source, mirror, found: () => world.violation?.invariant };
 }
 
@@ -89,11 +90,12 @@ describe('the history of a mirror partition', () => {
   it.each([
     [1, undefined],
     [0, MIRROR.gaps],
+    [2, MIRROR.reports],
   ])('requires a report of the offsets that retention deleted first: %i reported', (missedOffsetCount, invariant) => {
     const { source, mirror, found } = setUp();
     source.observe(leader(0, [a, b, c], 2));
     mirror.observe(leader(0, [a]));
-    mirror.recorded({ ...NO_LOSS, missedOffsetCount, missedEndOffset: offset(2 * missedOffsetCount) }, false);
+    mirror.recorded({ ...NO_LOSS, missedOffsetCount, missedEndOffset: offset(missedOffsetCount === 0 ? 0 : 2) }, false);
     mirror.observe(leader(0, [c], 2));
     expect(found()).toBe(invariant);
   });
@@ -169,6 +171,31 @@ describe('the history of a mirror partition', () => {
       expect(mirror.committedIn(0)?.header.nextOffset).toBe(end);
     },
   );
+
+  it.each([
+    ['that batch', b, undefined],
+    ['another batch', batch(1, 1), MIRROR.deletions],
+  ])('reads the files of a leader whose deleted batch is back without its epoch: %s', (_, last, invariant) => {
+    const { source, mirror, found } = setUp();
+    source.observe(leader(0, [a, b], 2));
+    source.observe(leader(1, [a, batch(1, 1)]));
+    mirror.observe(leader(0, [a, b]));
+    mirror.observe(leader(0, [], 2));
+    mirror.observe({ ...leader(1, [a, last]), epochAt: () => -1 });
+    expect(found()).toBe(invariant);
+  });
+
+  it.each([
+    ['a superseded record', { isCompacted: true, key: '0', outcome: undefined }, true],
+    ['an aborted record', { isCompacted: true, key: '1', outcome: 'abort' as const }, true],
+    ['the latest record of a key', { isCompacted: true, key: '1', outcome: undefined }, false],
+    ['a record of a topic without compaction', { isCompacted: false, key: '0', outcome: 'abort' as const }, false],
+  ])('knows whether a fetch may skip %s', (_, { isCompacted, key, outcome }, expected) => {
+    const { source, mirror } = setUp({ isCompacted });
+    source.observe(leader(0, [a, batch(1, 0, { key })]));
+    mirror.observe(leader(0, [a]));
+    expect(mirror.committed && mirror.mayCompact(mirror.committed, outcome)).toBe(expected);
+  });
 
   it('rejects a log start offset above that of the source', () => {
     const { source, mirror, found } = setUp();

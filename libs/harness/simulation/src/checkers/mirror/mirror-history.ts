@@ -1,5 +1,6 @@
 import type { MirrorPartition } from '@milena/metadata';
-import { decodeRecords, readTransactionMarker, type BatchView } from '@milena/record-batch';
+import { topicPartitionName, type TopicPartition } from '@milena/model';
+import { decodeRecords, readTransactionMarker, type BatchView, type TransactionOutcome } from '@milena/record-batch';
 import type { World } from '../../world';
 import { batchAt, batchText, chainFrom, outcomesOf, type ChainedBatch } from '../batch-chain';
 import type { LeaderView, ReplicaView } from './changed-logs';
@@ -19,7 +20,7 @@ export interface MirrorBatch extends ChainedBatch<MirrorBatch> {
 /** Options of `MirrorHistory`. */
 export interface MirrorHistoryOptions {
   readonly world: Pick<World, 'report' | 'mark'>;
-  readonly name: string;
+  readonly partition: TopicPartition;
   readonly source: SourceHistory;
   /** Whether the source topic has a retention limit, which the mirror applies once it is writable. */
   readonly hasRetention: boolean;
@@ -42,6 +43,8 @@ export class MirrorHistory {
   readonly #batches = new Map<string, MirrorBatch>();
   /** The batches that each replica has appended and not truncated, by host. An epoch cache does not show offset gaps. */
   readonly #logs = new Map<string, readonly MirrorBatch[]>();
+  /** The highest offset of each key among the records that were written here. */
+  readonly #localOffsets = new Map<string, number>();
   /** The last committed batch of each leader, by its epoch. */
   readonly #committedBy = new Map<number, MirrorBatch | undefined>();
   /** The highest leader epoch in which the committed log has changed. */
@@ -56,7 +59,7 @@ export class MirrorHistory {
   constructor(readonly options: MirrorHistoryOptions) {}
 
   report(invariant: string, message: string): void {
-    this.options.world.report(invariant, `${this.options.name}: ${message}`);
+    this.options.world.report(invariant, `${topicPartitionName(this.options.partition)}: ${message}`);
   }
 
   /** The offset after the committed log. */
@@ -69,13 +72,26 @@ export class MirrorHistory {
     return this.#committedBy.get(epoch);
   }
 
-  /** Whether some replica has had a marker of the batch's producer after it. */
-  hasMarkerAfter({ header }: BatchView): boolean {
+  /** Whether some replica has had a marker of the batch's producer after it, mirrored or from before `leaderEpoch`. */
+  hasInheritedMarkerAfter({ header }: BatchView, leaderEpoch: number): boolean {
     return [...this.#batches.values()].some(
       (other) =>
         other.marker !== undefined &&
+        (other.original !== undefined || other.header.partitionLeaderEpoch < leaderEpoch) &&
         other.header.producerId === header.producerId &&
         other.header.baseOffset > header.baseOffset,
+    );
+  }
+
+  /** Whether compaction, here or at the source, may have removed a batch whose transaction, if any, has this outcome here. */
+  mayCompact({ header, bytes, original }: MirrorBatch, outcome: TransactionOutcome | undefined): boolean {
+    const { source } = this.options;
+    if (!source.isCompacted || header.isControl) return false;
+    if (outcome === 'abort' || original?.isAborted === true) return true;
+    return decodeRecords(bytes).every(
+      ({ key, offset }) =>
+        offset < (this.#localOffsets.get(String(key)) ?? -1) ||
+        (original !== undefined && source.isSuperseded(String(key), offset)),
     );
   }
 
@@ -106,8 +122,11 @@ export class MirrorHistory {
       if (stop.reason !== 'source-truncated' || !source.hasLostAny(stop.offset, stop.endOffset))
         this.report(MIRROR.reports, `it stopped at ${stop.offset} without a cause: ${stop.message}`);
     }
-    if (missedOffsetCount > (was?.missedOffsetCount ?? 0)) {
+    const newlyMissed = missedOffsetCount - (was?.missedOffsetCount ?? 0);
+    if (newlyMissed > 0) {
       world.mark('a mirror fell behind the log start of its source');
+      if (newlyMissed > missedEndOffset - this.end)
+        this.report(MIRROR.reports, `it counts ${newlyMissed} missed offsets from ${this.end} to ${missedEndOffset}`);
       if (missedEndOffset > source.logStartMax)
         this.report(
           MIRROR.reports,
@@ -159,6 +178,8 @@ export class MirrorHistory {
       return this.report(MIRROR.batches, `${host} has other bytes in ${batchText(batch)}`);
     if (known !== undefined) return;
     if (original !== undefined && !original.bytes.equals(bytes)) world.mark('a mirror fetched a compacted batch');
+    for (const { key, offset } of isLocal && !header.isControl ? decodeRecords(bytes) : [])
+      this.#localOffsets.set(String(key), Math.max(offset, this.#localOffsets.get(String(key)) ?? -1));
     const marker = header.isControl ? readTransactionMarker(bytes)?.outcome : undefined;
     this.#batches.set(batchKey(header), { header, bytes, marker, original, previous: undefined, isReleased: false });
   }
@@ -174,7 +195,7 @@ export class MirrorHistory {
     this.highWatermarkMax = Math.max(this.highWatermarkMax, highWatermark);
     if (epoch >= (this.#reported?.truncation?.leaderEpoch ?? 0))
       this.deletedEnd = Math.max(this.deletedEnd, replica.logStart);
-    while (this.committed !== undefined && !holds(replica, this.committed, this.logStartMax)) {
+    while (this.committed !== undefined && !this.#holds(replica, this.committed)) {
       // A deposed leader need not have what its successors have committed.
       if (epoch < this.#epoch || !isServing) return this.#ledAsDeposed(replica, epoch, highWatermark);
       if (!this.committed.isReleased)
@@ -193,7 +214,18 @@ export class MirrorHistory {
   #ledAsDeposed(replica: ReplicaView, epoch: number, highWatermark: number): void {
     if (highWatermark <= (this.#committedBy.get(epoch)?.header.nextOffset ?? 0)) return;
     const last = batchAt(this.committed, highWatermark - 1);
-    if (last !== undefined && holds(replica, last, this.logStartMax)) this.#committedBy.set(epoch, last);
+    if (last !== undefined && this.#holds(replica, last)) this.#committedBy.set(epoch, last);
+  }
+
+  /** Whether a log has the batch, or has deleted it from its start. By log matching it then has the batches before it. */
+  #holds(replica: ReplicaView, batch: MirrorBatch): boolean {
+    const { nextOffset, lastOffset, partitionLeaderEpoch } = batch.header;
+    if (replica.logStart >= nextOffset) return true;
+    if (replica.logEnd < nextOffset) return false;
+    const epoch = replica.epochAt(lastOffset);
+    if (epoch >= 0) return epoch === partitionLeaderEpoch;
+    // A crash can bring a deleted batch back without its entry in the epoch cache, which P6 checks.
+    return this.#logs.get(replica.host)?.includes(batch) === true;
   }
 
   /** Returns the batches of a leader between the committed log and its high watermark. */
@@ -259,15 +291,6 @@ export class MirrorHistory {
     if (batch.marker === 'abort') return world.mark('a failover aborted a transaction');
     this.report(MIRROR.outcomes, `${batchText(batch)} continues the source's transaction of ${batchText(open)}`);
   }
-}
-
-/** Whether a log has the batch, or has deleted it from its start. By log matching it then has the batches before it. */
-function holds(replica: ReplicaView, { header }: MirrorBatch, logStartMax: number): boolean {
-  if (replica.logStart >= header.nextOffset) return true;
-  if (replica.logEnd < header.nextOffset) return false;
-  const epoch = replica.epochAt(header.lastOffset);
-  // A crash can bring a deleted batch back without its entry in the epoch cache, as P6 allows.
-  return epoch === header.partitionLeaderEpoch || (epoch < 0 && header.nextOffset <= logStartMax);
 }
 
 /** Whether compaction can have turned `original` into `batch`. */

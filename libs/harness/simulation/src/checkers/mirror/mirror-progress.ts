@@ -10,7 +10,7 @@ export interface MirroredClusters {
 }
 
 /** Returns the partitions of all mirror topics, also of those that have become writable. */
-export function mirrorPartitionsOf(image: MetadataImage): readonly TopicPartition[] {
+function mirrorPartitionsOf(image: MetadataImage): readonly TopicPartition[] {
   return [...image.mirrorTopics.keys()].flatMap((topicId) => {
     const { name: topic = '', partitionCount = 0 } = image.topicById(topicId) ?? {};
     return Array.from({ length: partitionCount }, (_, partition) => ({ topic, partition }));

@@ -3,7 +3,7 @@ import type { FetchedPartition } from '../../workload/records/fetch-partition';
 import { committedRecordsOf } from '../../workload/transactions/read-committed';
 import { batchText, chainFrom, outcomesOf } from '../batch-chain';
 import { MIRROR } from './invariants';
-import type { MirrorHistory } from './mirror-history';
+import type { MirrorBatch, MirrorHistory } from './mirror-history';
 import { batchKey } from './source-history';
 
 /** Checks a successful Fetch response against the log that its leader has committed (MR5, and MR8 for `read_committed`). */
@@ -20,14 +20,15 @@ export function checkMirrorFetch(
     const at = chain.findIndex(({ header }) => batchKey(header) === batchKey(batch.header));
     const known = chain[at];
     if (known === undefined) return history.report(MIRROR.reads, `${batchText(batch)} was read, but is not committed`);
-    if (at !== index && !history.options.source.isCompacted)
+    const isRemovable = (each: MirrorBatch): boolean => history.mayCompact(each, outcomes.get(each));
+    if (at < index || !chain.slice(index, at).every(isRemovable))
       return history.report(MIRROR.reads, `a fetch from ${fetchOffset} skipped to ${batchText(batch)}`);
     index = at + 1;
     const last = decodeRecords(batch.bytes).at(-1)?.offset ?? -1;
     if (!isCommitted || batch.header.isControl || last < fetchOffset) continue;
     const outcome = batch.header.isTransactional ? outcomes.get(known) : 'commit';
     // Exemption T7: a restarted leader knows a marker before it is replicated.
-    if (outcome === undefined && history.hasMarkerAfter(batch)) continue;
+    if (outcome === undefined && history.hasInheritedMarkerAfter(batch, found.currentLeaderEpoch)) continue;
     if (outcome !== undefined && visible.has(last) === (outcome === 'commit')) continue;
     const was = visible.has(last) ? 'was read' : 'was listed as aborted';
     return history.report(MIRROR.outcomes, `${batchText(batch)} ${was}, but its outcome is ${outcome ?? 'open'}`);

@@ -74,13 +74,17 @@ export class SourceHistory {
     return [...this.#batches.values()].some((batch) => isInRange(batch) && this.isLost(batch));
   }
 
+  /** Whether the compacted partition has had a record with the key after `offset`. */
+  isSuperseded(key: string, offset: number): boolean {
+    return offset < (this.#latestOffsets.get(key) ?? -1);
+  }
+
   /** Returns the offset of a record of `batch` that compaction must not remove, and that `copy` lacks. */
   findMissingRecord(batch: SourceBatch, copy?: BatchView): number | undefined {
     if (batch.isAborted && this.isCompacted) return undefined;
     const retained = new Set<number>(copy && decodeRecords(copy.bytes).map(({ offset }) => offset));
-    const isSuperseded = (key: string, offset: number): boolean => offset < (this.#latestOffsets.get(key) ?? -1);
     return decodeRecords(batch.bytes).find(
-      ({ offset, key }) => !retained.has(offset) && (batch.header.isControl || !isSuperseded(String(key), offset)),
+      ({ offset, key }) => !retained.has(offset) && (batch.header.isControl || !this.isSuperseded(String(key), offset)),
     )?.offset;
   }
 

@@ -1,4 +1,4 @@
-import { errorName, type TopicPartition } from '@milena/model';
+import { errorName, topicPartitionName, type TopicPartition } from '@milena/model';
 import { batchesOf } from '@milena/record-batch';
 import type { MirrorHistory } from '../../checkers/mirror/mirror-history';
 import { checkMirrorFetch } from '../../checkers/mirror/mirror-reads';
@@ -22,8 +22,8 @@ export class MirrorConsumer {
   constructor(private readonly options: MirrorConsumerOptions) {}
 
   async run(): Promise<void> {
-    const { world, client, history } = this.options;
-    const random = world.random.fork(`consumer of ${history.options.name}`);
+    const { world, client, partition, history } = this.options;
+    const random = world.random.fork(`consumer of ${topicPartitionName(partition)}`);
     while (!this.#isStopped) {
       if (random.chance(0.1)) this.#position = random.below(history.end + 1);
       await this.#fetch(random.chance(0.7) ? 'committed' : 'uncommitted');
