@@ -26,7 +26,7 @@ if (only === 'cpu') {
   buildIfChanged(['milena']);
 } else {
   enterOwnNetwork();
-  await runCommand('nx', ['run-many', '-t', 'build'], { cwd: root, timeoutMs: 300_000, env: { NX_DAEMON: 'false' } });
+  await runCommand('nx', ['run-many', '-t', 'build'], { cwd: root, timeoutMs: 300_000 });
 }
 const { stdout: commit } = await runCommand('git', ['rev-parse', '--short', 'HEAD'], { cwd: root });
 console.log(

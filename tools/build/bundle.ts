@@ -120,7 +120,9 @@ async function bundle(projectRoot: string) {
   if (name === 'milena') writeSystemdFiles(join(root, directory, 'systemd'));
   const packages = writeLicenseFiles(join(root, directory), metafiles);
   // `npm start` on a fresh clone builds without the devDependencies.
-  const lock: { packages: Record<string, { dev?: boolean }> } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'));
+  const lock: { packages: Record<string, { dev?: boolean }> } = JSON.parse(
+    readFileSync(join(root, 'package-lock.json'), 'utf8'),
+  );
   const devOnly = packages.filter((each) => lock.packages[each]?.dev === true);
   if (devOnly.length > 0) throw new Error(`${name}: bundles devDependencies: ${devOnly.join(', ')}`);
   for (const { path, contents } of outputFiles) replaceFile(path, contents);

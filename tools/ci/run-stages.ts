@@ -73,7 +73,10 @@ function runStep(command: string, report: string | undefined, print: (line: stri
   return status === 0 ? counts : { ...counts, failed: Math.max(1, counts.failed) };
 }
 
-type JestCounts = Record<`num${'Passed' | 'Failed' | 'Pending' | 'Todo'}Tests` | 'numRuntimeErrorTestSuites', number>;
+type JestCounts = Record<
+  'numPassedTests' | 'numFailedTests' | 'numPendingTests' | 'numTodoTests' | 'numRuntimeErrorTestSuites',
+  number
+>;
 
 function readCounts(report: string): Counts | undefined {
   const text = existsSync(report) ? readFileSync(report, 'utf8') : '';

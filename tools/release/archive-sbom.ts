@@ -4,7 +4,9 @@ import { root } from '../runtime/bootstrap.mjs';
 import { version } from './archives.ts';
 
 function component(directory: string) {
-  const { name, version, license }: Record<'name' | 'version' | 'license', string> = JSON.parse(readFileSync(join(root, directory, 'package.json'), 'utf8'));
+  const { name, version, license }: Record<'name' | 'version' | 'license', string> = JSON.parse(
+    readFileSync(join(root, directory, 'package.json'), 'utf8'),
+  );
   return {
     type: 'library',
     name,

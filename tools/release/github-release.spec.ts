@@ -9,7 +9,7 @@ function check({ tag, changelog }: { tag: string; changelog: string }) {
   try {
     const script = join(directory, 'tools', 'release', 'github-release.ts');
     cpSync(join(__dirname, 'github-release.ts'), script);
-    writeFileSync(join(directory, 'package.json'), '{ "version": "1.2.0" }');
+    writeFileSync(join(directory, 'package.json'), '{ "version": "1.2.0", "type": "module" }');
     writeFileSync(join(directory, 'CHANGELOG.md'), changelog);
     return spawnSync(process.execPath, [script, 'check', tag], { encoding: 'utf8' });
   } finally {

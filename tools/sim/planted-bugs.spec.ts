@@ -27,7 +27,9 @@ describe('a patch', () => {
       { bug: 'statement', find: 'return', insert: 'return 30;' },
     ].map((patch) => ({ ...patch, file: '', ...locate(source, patch) }));
     const run = new Function('isPlanted', applyPatches(source, patches).split('\n')[0]!);
-    const results = ['none', 'inner', 'outer', 'statement'].map((planted) => run.call(undefined, (bug: string) => bug === planted));
+    const results = ['none', 'inner', 'outer', 'statement'].map((planted) =>
+      run.call(undefined, (bug: string) => bug === planted),
+    );
     expect(results).toEqual([3, 12, 20, 30]);
   });
 });

@@ -36,9 +36,6 @@ interface NodeOptions {
   set: Overrides<AnyProperties>;
 }
 
-export type ApacheKafka = Awaited<ReturnType<typeof startApacheKafka>>;
-export type ApacheKafkaNode = ReturnType<typeof configureKafkaNode>;
-
 const host = '127.0.0.1';
 const readyWithinMs = 180_000;
 /** Full JIT optimization costs a short-lived JVM more than it gains. */

@@ -73,7 +73,7 @@ export async function startPrometheus(jobs: readonly object[]) {
   }
 
   await until('Prometheus to start', 30_000, () => api('query', { query: 'up' }).catch(() => undefined)).catch(
-    async (error) => {
+    async (error: Error) => {
       await stop();
       throw new Error(`${error.message}\n${log}`);
     },

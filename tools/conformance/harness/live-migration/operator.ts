@@ -21,7 +21,7 @@ interface RunStepOptions {
   cwd?: string;
 }
 
-export const PAGE = 'migrate/zookeeper-to-kraft.md';
+const PAGE = 'migrate/zookeeper-to-kraft.md';
 /** Matches the page's command that shows the status without waiting. */
 export const STATUS = /^migrate status (?!.*--wait)/;
 export const CONTROLLER_IDS = [3000, 3001, 3002];

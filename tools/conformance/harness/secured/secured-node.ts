@@ -72,7 +72,7 @@ export async function startSecuredNode(
   const admin = async (words: string, options?: RunOptions) =>
     (await runMilena([...words.split(' '), ...asAdmin], options)).stdout.trim();
   const node = { at, log: '', admin, pid: cluster.restart('broker', 1).pid!, stop: () => cluster.stop() };
-  await until('the node to serve', 30_000, () => node.log.includes('broker started')).catch(async (error) => {
+  await until('the node to serve', 30_000, () => node.log.includes('broker started')).catch(async (error: Error) => {
     await node.stop();
     throw new Error(`${error.message}\n${node.log.slice(-4_000)}`);
   });

@@ -101,7 +101,7 @@ async function transact({ id, topic, values, commit, group, offset }: ActionOpti
   await transaction.send({ messages: messagesOf(topic, values) });
   const { reader, message } = await messageBefore(offset, { group, topic });
   await transaction.addConsumer(reader);
-  // The client's type asks for a whole message, but `addOffset` reads only the fields of the stand-in.
+  // The client's type requires a complete message, but `addOffset` reads only the fields of the stand-in.
   await transaction.addOffset(message as Partial<Message> as Message);
   await (commit ? transaction.commit() : transaction.abort());
   await reader.close(true);
