@@ -21,7 +21,7 @@ export const tier = 'rotation';
 export const timeoutMs = 900_000;
 export const covers = ['nx.json', 'project.json', 'tools/project.json', 'tools/nx/', 'tools/build/'];
 
-const REST = 'libs/server/schema-registry-rest';
+const LEAF = 'libs/process/schema-registry-process';
 
 /** Each change appends a line to a file. A task is `TARGET PATH`, or the command of a task of its own. */
 const CHANGES = [
@@ -63,13 +63,13 @@ const CHANGES = [
   },
   {
     // No declaration changes, so no other project is linted.
-    file: `${REST}/src/index.ts`,
+    file: `${LEAF}/src/index.ts`,
     line: 'void 0;',
     runs: [
-      `typecheck ${REST}`,
-      `lint ${REST}`,
-      `format ${REST}`,
-      `test ${REST}`,
+      `typecheck ${LEAF}`,
+      `lint ${LEAF}`,
+      `format ${LEAF}`,
+      `test ${LEAF}`,
       'test apps/milena',
       'tools/build/if-changed.ts schema-registry',
     ],
@@ -139,7 +139,7 @@ export async function run() {
       expect(first.tasks.includes(task) && !tasks.includes(task), `a change to ${file} ran: ${task}`);
   }
   await checkBundles(copy);
-  appendFileSync(join(copy, REST, 'src/index.ts'), "export const wrong: number = '';\n");
+  appendFileSync(join(copy, LEAF, 'src/index.ts'), "export const wrong: number = '';\n");
   for (const attempt of ['first', 'second'])
     expect((await runTargets(copy)).code !== 0, `the ${attempt} run with a type error passed`);
 }
