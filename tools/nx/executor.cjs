@@ -32,14 +32,21 @@ function runBatch(target, tasks, args, { root, projectsConfigurations: { project
 
 /** @type {import('nx/src/devkit-exports').TaskGraphExecutor<{ paths?: string[] }>} */
 exports.batch = async (graph, options, _overrides, context) => {
-  const tasks = Object.values(graph.tasks);
-  const passed = runBatch(
-    tasks[0]?.target.target ?? '',
-    tasks.map(({ id, target }) => ({ ...options[id], project: target.project })),
-    tasks[0]?.overrides.__overrides_unparsed__,
-    context,
-  );
-  return Object.fromEntries(tasks.map(({ id }, at) => [id, { success: passed[at] === true, terminalOutput: '' }]));
+  const all = Object.values(graph.tasks);
+  // A task that runs only as a dependency has no arguments, and Nx caches it as such. It must not get those of another.
+  const argsOf = (/** @type {(typeof all)[number]} */ { overrides }) =>
+    JSON.stringify(overrides.__overrides_unparsed__ ?? []);
+  const results = [...new Set(all.map(argsOf))].flatMap((args) => {
+    const tasks = all.filter((task) => argsOf(task) === args);
+    const passed = runBatch(
+      tasks[0]?.target.target ?? '',
+      tasks.map(({ id, target }) => ({ ...options[id], project: target.project })),
+      JSON.parse(args),
+      context,
+    );
+    return tasks.map(({ id }, at) => [id, { success: passed[at] === true, terminalOutput: '' }]);
+  });
+  return Object.fromEntries(results);
 };
 
 /**
