@@ -62,6 +62,13 @@ const CHANGES = [
     cached: ['lint apps/milena', 'test libs/core/raft'],
   },
   {
+    // Other READMEs are excluded from the inputs, but this one has a generated table.
+    file: 'apps/milena-kafka/published/README.md',
+    line: 'A sentence.',
+    runs: ['tools/generate/generate.ts --check'],
+    cached: ['test libs/core/raft'],
+  },
+  {
     // No declaration changes, so no other project is linted.
     file: `${LEAF}/src/index.ts`,
     line: 'void 0;',
