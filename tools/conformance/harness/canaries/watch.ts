@@ -66,16 +66,21 @@ function watchEverything() {
     });
 }
 
+/** Sets the variables that the config provider `canary` reads, and returns the settings that refer to them. */
+function provideCanaries() {
+  return [...canaryKeys].map(([key, secret], index) => {
+    process.env[`CANARY_${index}`] = secret;
+    return `${key}=\${canary:CANARY_${index}}`;
+  });
+}
+
 /** `milena dev` ignores the `KAFKA_*` variables of secrets, and writes the values of `--set` to its config files. */
 function plantThroughConfigProvider() {
   const settings = [
     'config.providers=canary',
     'config.providers.canary.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider',
+    ...provideCanaries(),
   ];
-  for (const [index, [key, secret]] of [...canaryKeys].entries()) {
-    process.env[`CANARY_${index}`] = secret;
-    settings.push(`${key}=\${canary:CANARY_${index}}`);
-  }
   process.argv.push(...settings.flatMap((setting) => ['--set', setting]));
 }
 
@@ -85,6 +90,8 @@ function plant() {
     ...process.argv,
     file !== undefined && fs.existsSync(file) && fs.readFileSync(file, 'utf8'),
   ].join();
+  // A case has restarted a node from the config file that `milena dev` wrote.
+  if (configured.includes('${canary:')) provideCanaries();
   // Keystores in use need their real passwords. Case `security/authentication` plants canaries there.
   if (/ssl\.|sasl\.|digest|--secure/.test(configured)) return;
   // One broker does not authenticate to ZooKeeper, as in most deployments.
