@@ -1,4 +1,4 @@
-// Bundles apps for deployment:  node tools/build/bundle.ts apps/broker [apps/milena ...]
+// Bundles apps for deployment:  node tools/runtime/exec.mjs tools/build/bundle.ts apps/broker [apps/milena ...]
 //   dist/apps/<app>/main.js      configures V8 heap growth (decision 52), turns its compile cache on, then loads the program;
 //                                kept apart because both work only for what comes after
 //   dist/apps/<app>/program.js   everything of ours, as CommonJS, with a source map
@@ -135,7 +135,7 @@ async function bundle(projectRoot: string) {
 
 const projects = process.argv.slice(2);
 if (projects.length === 0) {
-  console.error('usage: node tools/build/bundle.ts <project directory> ...');
+  console.error('usage: node tools/runtime/exec.mjs tools/build/bundle.ts <project directory> ...');
   process.exit(2);
 }
 try {

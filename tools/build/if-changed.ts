@@ -1,4 +1,4 @@
-// Rebuilds the bundles whose inputs changed:  node tools/build/if-changed.ts [APP...]
+// Rebuilds the bundles whose inputs changed:  node tools/runtime/exec.mjs tools/build/if-changed.ts [APP...]
 // Build output goes to stderr, since stdout belongs to the caller.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

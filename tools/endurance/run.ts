@@ -31,7 +31,7 @@ Runs real clients against a secured cluster while faults happen, and checks thei
   --only KIND      only events of this kind; may be repeated
   --archives DIR   test these release archives instead of building the checkout
   --out DIR        for the report, the history and the logs (default: dist/endurance/SYSTEM[-VARIANT]-SEED)
-  --list           print the schedule instead of running it
+  --list           print the schedule instead of running it; a run skips the events that its cluster lacks the feature for
 
 Kinds of event: ${EVENT_KINDS.join(', ')}
 
