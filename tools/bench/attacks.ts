@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import type { Note } from '../conformance/harness/case-context.ts';
 import { kafkaTool } from '../conformance/harness/clients/kafka-tools.ts';
 import { footprint } from '../conformance/harness/footprint.ts';
-import { unmet } from '../conformance/harness/prerequisites.ts';
+import type { Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { median } from '../conformance/harness/process.ts';
 import { startSecuredNode } from '../conformance/harness/secured/secured-node.ts';
 import { makeSecurityDirectory, type SecurityDirectory } from '../conformance/harness/secured/security-directory.ts';
@@ -19,6 +19,7 @@ import type { Measured } from './compare/rounds.ts';
 
 export const title =
   'acknowledgements over TLS while attackers guess passwords, stall connections and send malformed input';
+export const needs: Prerequisite[] = ['recordClient', 'kafkaTools'];
 
 const rounds = Number(process.env.ATTACKS_ROUNDS ?? '5');
 const only = process.env.ATTACKS_ONLY ?? '';
@@ -73,8 +74,6 @@ async function measure(name: string, directory: SecurityDirectory) {
 }
 
 export async function run(print: Note) {
-  const missing = await unmet(['recordClient', 'kafkaTools']);
-  if (missing !== undefined) return print(`skipped: ${missing}`);
   const directory = await makeSecurityDirectory();
   const wanted = Object.keys(attacks).filter((name) => name === 'none' || name.includes(only));
   const measured: Map<string, Awaited<ReturnType<typeof measure>>[]> = new Map(wanted.map((name) => [name, []]));

@@ -5,7 +5,7 @@
 // stored results of all workloads. --page only regenerates the page. compare/workloads.ts lists the workloads.
 import { parseArgs } from 'node:util';
 import type { Note } from '../conformance/harness/case-context.ts';
-import { unmet } from '../conformance/harness/prerequisites.ts';
+import type { Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { expect } from '../conformance/harness/process.ts';
 import { startKafka, startMilena } from './compare/peers.ts';
 import { KAFKA_WARM_UP_SECONDS, printFigures, warmUp } from './compare/rounds.ts';
@@ -37,11 +37,18 @@ function readOptions() {
   return { ...values, rounds, kafkaWarmUpSeconds, names: positionals.length > 0 ? positionals : workloadNames };
 }
 
+function needsOf({ page, only, names }: ReturnType<typeof readOptions>): Prerequisite[] {
+  if (page) return [];
+  const ofKafka: Prerequisite[] = only === 'milena' ? [] : ['kafkaTools'];
+  const ofRestart: Prerequisite[] = names.includes('coordinator-restart') ? ['rawClient'] : [];
+  return ['recordClient', ...ofKafka, ...ofRestart];
+}
+
+export const needs = needsOf(readOptions());
+
 export async function run(print: Note) {
   const { names, rounds, kafkaWarmUpSeconds, only, write, page } = readOptions();
   if (page) return writePage();
-  const missing = await unmet(only === 'milena' ? ['recordClient'] : ['recordClient', 'kafkaTools']);
-  if (missing !== undefined) return print(`skipped: ${missing}`);
   const starts = only === undefined ? [startKafka, startMilena] : [only === 'kafka' ? startKafka : startMilena];
   for (const name of names) {
     const workload = await loadWorkload(name);

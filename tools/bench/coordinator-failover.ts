@@ -11,7 +11,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../conformance/harness/case-context.ts';
 import { startCluster, type Cluster } from '../conformance/harness/cluster.ts';
 import { footprint } from '../conformance/harness/footprint.ts';
-import { unmet } from '../conformance/harness/prerequisites.ts';
+import type { Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { spread } from '../conformance/harness/process.ts';
 import { Brokers, commitOffsets, offsetsPerGroup, oneCoordinator } from './compare/committed-offsets.ts';
 
@@ -21,6 +21,7 @@ const times = Number(process.env.COORDINATOR_FAILOVER_TIMES ?? '1');
 const topicOfOffsets = '__consumer_offsets';
 
 export const title = `failover of a coordinator with ${groups * offsetsPerGroup} committed offsets, each written ${times} times, ${rounds} rounds`;
+export const needs: Prerequisite[] = ['rawClient'];
 
 function memory(cluster: Cluster) {
   return cluster.ids('broker').map((id) => `${Math.round(footprint(cluster.pid('broker', id)).rssMib)} MiB`);
@@ -57,8 +58,6 @@ async function startAgain(cluster: Cluster, brokers: Brokers, removed: string[])
 }
 
 export async function run(print: Note) {
-  const missing = await unmet(['rawClient']);
-  if (missing !== undefined) return print(`skipped: ${missing}`);
   const cluster = await startCluster({ controllers: 1, brokers: 3, set: oneCoordinator });
   const brokers = new Brokers(cluster);
   try {

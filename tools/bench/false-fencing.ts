@@ -11,7 +11,7 @@ import { startLoad } from '../conformance/harness/clients/load.ts';
 import { createTopic, type Cluster } from '../conformance/harness/cluster.ts';
 import { startCombinedNodes } from '../conformance/harness/combined-nodes.ts';
 import { fencingMetrics, untilFastFencingAllowed } from '../conformance/harness/hung-brokers.ts';
-import { unmet } from '../conformance/harness/prerequisites.ts';
+import type { Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { expect } from '../conformance/harness/process.ts';
 
 const minutes = Number(process.env.FALSE_FENCING_MINUTES ?? '30');
@@ -21,6 +21,7 @@ const topic = 'events';
 const partitions = 12;
 
 export const title = `${minutes} minutes of ${rate} records a second while busy loops (nice ${nice}) saturate every core`;
+export const needs: Prerequisite[] = ['kcat', 'python'];
 
 /** Idle and total time of all cores since boot, in milliseconds. */
 function cpuTimes() {
@@ -49,8 +50,6 @@ async function observe(cluster: Cluster, print: Note) {
 }
 
 export async function run(print: Note) {
-  const missing = await unmet(['kcat', 'python']);
-  if (missing !== undefined) return print(`skipped: ${missing}`);
   const cluster = await startCombinedNodes();
   const { bootstrap, data: directory } = cluster;
   const busyLoops = [];

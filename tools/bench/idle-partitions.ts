@@ -1,11 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../conformance/harness/case-context.ts';
 import { createTopic } from '../conformance/harness/cluster.ts';
-import { unmet } from '../conformance/harness/prerequisites.ts';
+import type { Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { acknowledged } from './compare/loads.ts';
 import { startMilena } from './compare/peers.ts';
 
 export const title = 'three brokers with 10,000 replicas each without a producer, and a producer beside them';
+export const needs: Prerequisite[] = ['recordClient'];
 
 const topics = 10;
 const partitions = 1000;
@@ -13,8 +14,6 @@ const settleSeconds = 15;
 const idleSeconds = 15;
 
 export async function run(print: Note) {
-  const missing = await unmet(['recordClient']);
-  if (missing !== undefined) return print(`skipped: ${missing}`);
   const peer = await startMilena(3);
   try {
     for (let index = 0; index < topics; index += 1)

@@ -9,7 +9,7 @@ import { startLoad } from '../conformance/harness/clients/load.ts';
 import { createTopic, type Cluster } from '../conformance/harness/cluster.ts';
 import { startCombinedNodes } from '../conformance/harness/combined-nodes.ts';
 import { electPreferredLeaders, failLeader } from '../conformance/harness/fail-leader.ts';
-import { unmet } from '../conformance/harness/prerequisites.ts';
+import type { Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { median } from '../conformance/harness/process.ts';
 import type { Load } from '../conformance/harness/clients/load.ts';
 
@@ -20,6 +20,7 @@ const partitions = 3;
 const calmMs = 2_500;
 
 export const title = `failover of a partition leader with three replicas, median (worst) of ${rounds} rounds`;
+export const needs: Prerequisite[] = ['kcat', 'python'];
 
 const summary = (values: number[]) => `${Math.round(median(values))} (${Math.round(Math.max(...values))}) ms`;
 
@@ -61,7 +62,5 @@ async function measureAcks(acks: string, print: Note) {
 }
 
 export async function run(print: Note) {
-  const missing = await unmet(['kcat', 'python']);
-  if (missing !== undefined) return print(`skipped: ${missing}`);
   for (const acks of ['all', '1']) await measureAcks(acks, print);
 }

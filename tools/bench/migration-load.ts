@@ -11,7 +11,7 @@ import { createInterface } from 'node:readline';
 import { startApacheZookeeper } from '../conformance/harness/apache-zookeeper.ts';
 import type { Note } from '../conformance/harness/case-context.ts';
 import { nodeProperties, staticQuorum } from '../conformance/harness/node-properties.ts';
-import { unmet } from '../conformance/harness/prerequisites.ts';
+import type { Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { expect, spread, until } from '../conformance/harness/process.ts';
 import { reservePort, writeProperties, type Properties } from '../conformance/harness/properties.ts';
 import { temporaryDirectory } from '../conformance/harness/temporary-directory.ts';
@@ -25,6 +25,7 @@ const width = 100;
 const withinMs = 600_000;
 
 export const title = `load of ${partitions} partitions from ZooKeeper, ${width} per topic, three replicas, ${rounds} rounds`;
+export const needs: Prerequisite[] = ['kafka3', 'zookeeperTools'];
 
 /** How to run a controller that migrates a cluster. */
 export interface MigrationController {
@@ -85,8 +86,6 @@ async function timeLoad(controller: MigrationController, cluster: ClusterZnodes)
 }
 
 export async function run(print: Note) {
-  const problem = await unmet(['kafka3', 'zookeeperTools']);
-  if (problem !== undefined) return print(`skipped: ${problem}`);
   const zookeeper = await startApacheZookeeper({ javaOptions: [] });
   const listener = await startStubListener();
   const cluster = await openClusterZnodes(zookeeper.address);

@@ -2,7 +2,7 @@
 // broker. MIRROR_ROUNDS sets the number of rounds, MIRROR_MB the compressed megabytes of each.
 import type { Note } from '../conformance/harness/case-context.ts';
 import { startCluster } from '../conformance/harness/cluster.ts';
-import { unmet } from '../conformance/harness/prerequisites.ts';
+import type { Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { median, spread } from '../conformance/harness/process.ts';
 import { administer } from '../conformance/harness/tiered-storage/restore.ts';
 import { startKafka } from './compare/peers.ts';
@@ -13,6 +13,7 @@ import { createCopiedTopic } from './mirror/copied-topic.ts';
 import { startCopying } from './mirror/mirror-maker.ts';
 
 export const title = 'CPU per GB, rate and lag of a mirror topic and of MirrorMaker 2';
+export const needs: Prerequisite[] = ['kafkaTools', 'mirrorMaker'];
 
 const ROUNDS = Number(process.env.MIRROR_ROUNDS ?? 3);
 const ROUND_BYTES = Number(process.env.MIRROR_MB ?? 200) * 1e6;
@@ -97,8 +98,6 @@ async function measure(sides: Copier[], print: Note) {
 }
 
 export async function run(print: Note) {
-  const missing = await unmet(['kafkaTools', 'mirrorMaker']);
-  if (missing !== undefined) return print(`skipped: ${missing}`);
   const cleanUps: (() => unknown)[] = [];
   const clientOf = ({ bootstrap }: { bootstrap: string }) => {
     const [host, port] = bootstrap.split(':');

@@ -6,12 +6,13 @@ import { startApacheKafka } from '../conformance/harness/apache-kafka.ts';
 import type { Note } from '../conformance/harness/case-context.ts';
 import { shareOfMemory } from '../conformance/harness/footprint.ts';
 import { withPackage } from '../conformance/harness/package/install.ts';
-import { unmet } from '../conformance/harness/prerequisites.ts';
+import type { Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { run as runCommand } from '../conformance/harness/process.ts';
 import { runRounds, printFigures } from './compare/rounds.ts';
 import type { Figures } from './compare/workloads.ts';
 
 export const title = 'from nothing to the first record that kafkajs has written and read';
+export const needs: Prerequisite[] = ['kafkaTools'];
 
 const firstRecord = async (cwd: string, how: string): Promise<{ readyMs: number; ms: number; mb: number }> =>
   JSON.parse((await runCommand(process.execPath, ['first-record.mjs', how], { cwd })).stdout);
@@ -40,8 +41,6 @@ export const run = (print: Note) =>
     const figures: Figures = {};
     const ways = ['first after installing', 'alone', 'shared'].map((name) => ({ name }));
     await runRounds(ways, ({ name }) => milena(project, name), 9, figures);
-    const jars = await unmet(['kafkaTools']);
-    if (jars === undefined) await runRounds([{ name: 'Apache Kafka' }], () => apacheKafka(project), 3, figures);
-    else print(`without Apache Kafka: ${jars}`);
+    await runRounds([{ name: 'Apache Kafka' }], () => apacheKafka(project), 3, figures);
     printFigures(figures, print);
   });

@@ -6,8 +6,16 @@ import { buildIfChanged } from '../build/if-changed.ts';
 import type { Note } from '../conformance/harness/case-context.ts';
 import { run as runCommand } from '../conformance/harness/process.ts';
 import { root } from '../conformance/harness/cluster.ts';
-import { unmet } from '../conformance/harness/prerequisites.ts';
-import { enterOwnNetwork } from './outside/network-cut.ts';
+import { unmet, type Prerequisite } from '../conformance/harness/prerequisites.ts';
+import { canCut, enterOwnNetwork } from './outside/network-cut.ts';
+
+interface Benchmark {
+  title: string;
+  needs?: Prerequisite[];
+  run: (print: Note) => Promise<unknown>;
+}
+
+const load = (name: string): Promise<Benchmark> => import(join(import.meta.dirname, `${name}.ts`));
 
 const only = process.argv[2];
 const names = readdirSync(import.meta.dirname)
@@ -18,9 +26,8 @@ if (names.length === 0) {
   console.error(`no such benchmark: ${only}`);
   process.exit(2);
 }
-// Maven cannot download from the benchmarks' own network. The benchmark reports a failure.
-if (names.includes('compare')) await unmet(['kafkaTools']);
-if (names.includes('mirror')) await unmet(['kafkaTools', 'mirrorMaker']);
+// Nothing can be downloaded from the benchmarks' own network. A failure is reported when the benchmark's turn comes.
+if (!canCut()) for (const name of names) await unmet((await load(name)).needs ?? []);
 if (only === 'cpu') {
   // It stays in this network, because it may have to install the dependencies of another commit.
   buildIfChanged(['milena']);
@@ -33,9 +40,12 @@ console.log(
   `commit ${commit.trim()}, Node ${process.version}, ${cpus().length} x ${cpus()[0]!.model}, ${Math.round(totalmem() / 2 ** 30)} GiB`,
 );
 for (const name of names) {
-  const bench: { title: string; run: (print: Note) => Promise<unknown> } = await import(
-    join(import.meta.dirname, `${name}.ts`)
-  );
-  console.log(`${name}: ${bench.title} (load ${loadavg()[0]!.toFixed(1)})`);
-  await bench.run((line) => console.log(`  ${line}`));
+  const { title, needs = [], run } = await load(name);
+  console.log(`${name}: ${title} (load ${loadavg()[0]!.toFixed(1)})`);
+  const missing = await unmet(needs);
+  if (missing === undefined) await run((line) => console.log(`  ${line}`));
+  else {
+    console.log(`  skipped: ${missing}`);
+    process.exitCode = 1;
+  }
 }

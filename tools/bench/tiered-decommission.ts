@@ -14,7 +14,7 @@ import type { Note } from '../conformance/harness/case-context.ts';
 import { addBroker } from '../conformance/harness/clients/brokers.ts';
 import { produceLines } from '../conformance/harness/clients/kcat.ts';
 import { startCluster, type Cluster } from '../conformance/harness/cluster.ts';
-import { unmet } from '../conformance/harness/prerequisites.ts';
+import type { Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { expect, until } from '../conformance/harness/process.ts';
 import { startDirectoryStore } from '../conformance/harness/tiered-storage/test-store.ts';
 import { createTieredTopic, MIB } from '../conformance/harness/tiered-storage/tiered-topic.ts';
@@ -28,6 +28,7 @@ const boundMs = 600_000;
 const POLL_MS = 50;
 
 export const title = `decommission of a broker with ${megabytes} MB in ${partitions} partitions, segments of ${segmentBytes / MIB} MiB`;
+export const needs: Prerequisite[] = ['kcat'];
 
 function fill(cluster: Cluster) {
   const megabyte = Array.from({ length: 1_000 }, (_, key) => `${key}:${randomBytes(495).toString('hex')}\n`).join('');
@@ -79,8 +80,6 @@ async function measure(isTiered: boolean) {
 }
 
 export async function run(print: Note) {
-  const missing = await unmet(['kcat']);
-  if (missing !== undefined) return print(`skipped: ${missing}`);
   const report = async (name: string, isTiered: boolean) => {
     const { seconds, copiedBytes } = await measure(isTiered);
     print(`${name}: ${seconds.toFixed(2)} s, ${Math.round(copiedBytes / 1e6)} MB copied`);

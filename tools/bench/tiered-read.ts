@@ -6,7 +6,7 @@ import { finished } from 'node:stream/promises';
 import { GetObjectCommand } from '@aws-sdk/client-s3';
 import type { Note } from '../conformance/harness/case-context.ts';
 import { startCluster, type Cluster } from '../conformance/harness/cluster.ts';
-import { recordClient, unmet } from '../conformance/harness/prerequisites.ts';
+import { recordClient, type Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { expect, median, run as runCommand } from '../conformance/harness/process.ts';
 import { BUCKET, s3Client } from '../conformance/harness/tiered-storage/seaweedfs.ts';
 import { startS3Store } from '../conformance/harness/tiered-storage/test-store.ts';
@@ -17,6 +17,7 @@ import { createConsumer } from './cpu/consumer.ts';
 import { protocol } from './cpu/product-code.ts';
 
 export const title = 'one consumer of remote records, against a plain download from the same store';
+export const needs: Prerequisite[] = ['recordClient', 'seaweedfs'];
 
 const topic = 'history';
 const RECORD_BYTES = 1_000;
@@ -104,8 +105,6 @@ async function measure(store: Awaited<ReturnType<typeof startS3Store>>, latencyM
 }
 
 export async function run(print: Note) {
-  const missing = await unmet(['recordClient', 'seaweedfs']);
-  if (missing !== undefined) return print(`skipped: ${missing}`);
   const store = await startS3Store();
   try {
     for (const latencyMs of [0, 50]) await measure(store, latencyMs, print);

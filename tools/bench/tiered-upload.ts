@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../conformance/harness/case-context.ts';
 import { monitorPage, valueOf } from '../conformance/harness/clients/metrics-page.ts';
 import { startCluster, type Cluster } from '../conformance/harness/cluster.ts';
-import { recordClient, unmet } from '../conformance/harness/prerequisites.ts';
+import { recordClient, type Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { expect, median, run as runCommand, until } from '../conformance/harness/process.ts';
 import { startS3Store } from '../conformance/harness/tiered-storage/test-store.ts';
 import { createTieredTopic, MIB } from '../conformance/harness/tiered-storage/tiered-topic.ts';
@@ -12,6 +12,7 @@ import type { ClientFigures } from './compare/loads.ts';
 import { processSeconds } from './cpu/thread-times.ts';
 
 export const title = "a producer's latency with and without uploads, and the requests per uploaded GB";
+export const needs: Prerequisite[] = ['recordClient', 'seaweedfs'];
 
 const ROUNDS = Number(process.env.TIERED_UPLOAD_ROUNDS ?? 3);
 const RECORD_BYTES = 1_000;
@@ -110,8 +111,6 @@ async function printRequests(cluster: Cluster, print: Note) {
 }
 
 export async function run(print: Note) {
-  const missing = await unmet(['recordClient', 'seaweedfs']);
-  if (missing !== undefined) return print(`skipped: ${missing}`);
   const store = await startS3Store({ isProxied: false });
   try {
     const cluster = await startCluster(store.clusterOptions({ controllers: 1, brokers: 3, set: SETTINGS }));

@@ -1,6 +1,6 @@
 // What TLS costs: one broker of each kind with two listeners, the same load through both in turns, by librdkafka and by Java.
 import type { Note } from '../conformance/harness/case-context.ts';
-import { unmet } from '../conformance/harness/prerequisites.ts';
+import type { Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { freeAddress, withListener } from '../conformance/harness/properties.ts';
 import { makeSecurityDirectory, type SecurityDirectory } from '../conformance/harness/secured/security-directory.ts';
 import { singleByJava } from './compare/java-loads.ts';
@@ -10,6 +10,7 @@ import { runRounds, printFigures } from './compare/rounds.ts';
 import type { Figures } from './compare/workloads.ts';
 
 export const title = 'produce and consume with and without TLS, Apache Kafka beside Milena';
+export const needs: Prerequisite[] = ['recordClient', 'kafkaTools'];
 
 async function bothWays(start: StartPeer, directory: SecurityDirectory) {
   const address = await freeAddress();
@@ -29,8 +30,6 @@ async function bothWays(start: StartPeer, directory: SecurityDirectory) {
 }
 
 export async function run(print: Note) {
-  const missing = await unmet(['recordClient', 'kafkaTools']);
-  if (missing !== undefined) return print(`skipped: ${missing}`);
   const directory = await makeSecurityDirectory();
   const peers = [];
   const figures: Figures = {};

@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { Note } from '../conformance/harness/case-context.ts';
 import { startCluster } from '../conformance/harness/cluster.ts';
 import { portOf } from '../conformance/harness/port-of.ts';
-import { unmet } from '../conformance/harness/prerequisites.ts';
+import type { Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { median } from '../conformance/harness/process.ts';
 import { produceLoad, withTopic } from './compare/loads.ts';
 import { Peer, settings } from './compare/peers.ts';
@@ -13,6 +13,7 @@ import { printFigures, runRounds } from './compare/rounds.ts';
 import type { Figures } from './compare/workloads.ts';
 
 export const title = 'librdkafka with acks=all to three replicas, ten records of 100 B per batch: tracing off and on';
+export const needs: Prerequisite[] = ['recordClient'];
 
 /** Small batches make many requests, and tracing costs per request. */
 const smallBatches = ['linger.ms=0', 'batch.num.messages=10'];
@@ -42,8 +43,6 @@ const loadOf = (count: number) => (peer: Peer) =>
   });
 
 export async function run(print: Note, { rounds = 11, records = 500_000 } = {}) {
-  const missing = await unmet(['recordClient']);
-  if (missing !== undefined) return print(`skipped: ${missing}`);
   const sink = await startSink();
   const peers = [];
   const figures: Figures = {};

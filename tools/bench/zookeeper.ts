@@ -4,7 +4,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../conformance/harness/case-context.ts';
 import { footprint, shareOfMemory } from '../conformance/harness/footprint.ts';
-import { unmet } from '../conformance/harness/prerequisites.ts';
+import type { Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { median, spread, until } from '../conformance/harness/process.ts';
 import { startMilenaEnsemble, startZookeeperEnsemble, type Ensemble } from './zookeeper/ensembles.ts';
 import { firstPath, Load } from './zookeeper/load.ts';
@@ -20,6 +20,7 @@ const writes = 100;
 const steadyMs = 1_000;
 
 export const title = `znodes of 256 bytes, three nodes each, ${rounds} rounds`;
+export const needs: Prerequisite[] = ['zookeeperTools'];
 
 async function measureLoad(ensembles: Ensemble[], print: Note) {
   const loads = new Map<Ensemble, Load>();
@@ -65,8 +66,6 @@ async function killUnder(writers: Writer[], { killLeader }: Ensemble) {
 }
 
 export async function run(print: Note) {
-  const missing = await unmet(['zookeeperTools']);
-  if (missing !== undefined) return print(`skipped: ${missing}`);
   const ensembles: Ensemble[] = [];
   try {
     for (const start of [startZookeeperEnsemble, startMilenaEnsemble]) ensembles.push(await start());

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { startCluster, type Cluster } from '../../conformance/harness/cluster.ts';
-import { unmet } from '../../conformance/harness/prerequisites.ts';
 import { until } from '../../conformance/harness/process.ts';
 import { Brokers, commitOffsets, offsetsPerGroup, oneCoordinator } from './committed-offsets.ts';
 import { Peer } from './peers.ts';
@@ -56,9 +55,7 @@ async function restart(cluster: Cluster, id: number, { deleteStore }: { deleteSt
   }
 }
 
-export async function measure({ rounds, figures, print }: Context) {
-  const missing = await unmet(['rawClient']);
-  if (missing !== undefined) return print(`skipped: ${missing}`);
+export async function measure({ rounds, figures }: Context) {
   const cluster = await startCluster({ controllers: 1, brokers: 1, set: oneCoordinator });
   try {
     const id = cluster.ids('broker')[0]!;
