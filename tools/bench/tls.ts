@@ -12,6 +12,8 @@ import type { Figures } from './compare/workloads.ts';
 export const title = 'produce and consume with and without TLS, Apache Kafka beside Milena';
 export const needs: Prerequisite[] = ['recordClient', 'kafkaTools'];
 
+const rounds = Number(process.env.TLS_ROUNDS ?? '3');
+
 async function bothWays(start: StartPeer, directory: SecurityDirectory) {
   const address = await freeAddress();
   const listener = { name: 'SSL', protocol: 'SSL', address };
@@ -35,9 +37,9 @@ export async function run(print: Note) {
   const figures: Figures = {};
   try {
     for (const start of [startKafka, startMilena]) peers.push(...(await bothWays(start, directory)));
-    await runRounds(peers, single, 2, {});
-    await runRounds(peers, singleByJava, 3, figures);
-    await runRounds(peers, single, 3, figures);
+    await runRounds(peers, single, rounds - 1, {});
+    await runRounds(peers, singleByJava, rounds, figures);
+    await runRounds(peers, single, rounds, figures);
     printFigures(figures, print);
   } finally {
     for (const peer of peers) await peer.stop();
