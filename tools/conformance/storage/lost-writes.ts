@@ -13,7 +13,8 @@ export const needs = ['kcat', 'xfs'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
 export const timeoutMs = 280_000;
-export const isQuiet = true;
+/** A case that creates a mount namespace meanwhile would retain the failed volume, so that it could not be mounted again. */
+export const isAlone = true;
 
 const records = 10_000;
 const withinMs = 60_000;
