@@ -16,4 +16,6 @@ export interface TopicsView {
   byName(name: string): KnownTopic | undefined;
   byId(id: Uuid): KnownTopic | undefined;
   names(): Iterable<string>;
+  /** Returns what to store as `CommittedOffset.truncationEpoch` for a partition. */
+  truncationEpoch(topic: string, partition: number): number | undefined;
 }

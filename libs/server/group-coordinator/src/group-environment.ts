@@ -3,6 +3,7 @@ import { listItems } from '@milena/config-schema';
 import { GroupConfigs } from '@milena/coordinator-runtime';
 import type { ConsumerGroupTimes, ShareGroupSettings, StreamsGroupTimes, TopicsView } from '@milena/groups';
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
+import { truncationEpoch } from '@milena/mirror';
 
 /** Supplies the group coordinator with topics and group configs from this broker's current metadata. */
 export class GroupEnvironment {
@@ -71,6 +72,7 @@ export class GroupEnvironment {
       *names() {
         for (const { name } of image.topics()) yield name;
       },
+      truncationEpoch: (topic, partition) => truncationEpoch(image, image.topicByName(topic)?.id ?? '', partition),
     };
   }
 }

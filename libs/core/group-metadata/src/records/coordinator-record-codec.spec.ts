@@ -26,6 +26,8 @@ function bytesOf(record: CoordinatorRecord): KeyedBytes {
 describe('group coordinator records', () => {
   it.each<[string, CoordinatorRecord]>([
     ['an offset', { ...KEY, value: OFFSET }],
+    ['an offset after a truncation', { ...KEY, value: { ...OFFSET, truncationEpoch: 0 } }],
+    ['an expiring one', { ...KEY, value: { ...OFFSET, truncationEpoch: 4, expireTimestamp: 2000 } }],
     ['an offset that is forgotten', { ...KEY, value: undefined }],
     ['a group', { type: 'GroupMetadata', groupId: 'g', value: { ...GROUP, members: [MEMBER] } }],
     [

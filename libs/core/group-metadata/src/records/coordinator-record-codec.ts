@@ -12,6 +12,8 @@ const OFFSET_KEY_VERSION = 1;
 const OFFSET_VALUE_VERSION = 3;
 /** The only offset value version with an expiry timestamp. It has no leader epoch. */
 const EXPIRING_OFFSET_VALUE_VERSION = 1;
+/** The first offset value version with tagged fields. */
+const TAGGED_OFFSET_VALUE_VERSION = 4;
 const GROUP_KEY_VERSION = 2;
 const GROUP_VALUE_VERSION = 3;
 
@@ -66,15 +68,28 @@ export function decodeCoordinatorRecord(entry: LogEntry): CoordinatorRecord {
 }
 
 function encodeOffset({ expireTimestamp, ...value }: CommittedOffset): Buffer {
+  if (value.truncationEpoch !== undefined)
+    return offsetCommitValue.encode(TAGGED_OFFSET_VALUE_VERSION, {
+      ...value,
+      taggedExpireTimestamp: expireTimestamp ?? -1,
+    });
   return expireTimestamp === undefined
     ? offsetCommitValue.encode(OFFSET_VALUE_VERSION, value)
     : offsetCommitValue.encode(EXPIRING_OFFSET_VALUE_VERSION, { ...value, expireTimestamp });
 }
 
 function decodeOffset(bytes: Buffer): CommittedOffset {
-  const { offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp } = offsetCommitValue.decode(bytes);
-  const value = { offset, leaderEpoch, metadata, commitTimestamp };
-  return expireTimestamp < 0 ? value : { ...value, expireTimestamp };
+  const decoded = offsetCommitValue.decode(bytes);
+  const { offset, leaderEpoch, metadata, commitTimestamp, truncationEpoch } = decoded;
+  const expireTimestamp = Math.max(decoded.expireTimestamp, decoded.taggedExpireTimestamp);
+  return {
+    offset,
+    leaderEpoch,
+    metadata,
+    commitTimestamp,
+    ...(expireTimestamp >= 0 && { expireTimestamp }),
+    ...(truncationEpoch >= 0 && { truncationEpoch }),
+  };
 }
 
 function encodeGroup({ protocolType, generation, protocol, leader, stateTimestamp, members }: PersistedGroup): Buffer {

@@ -14,6 +14,8 @@ export interface CommittedOffset {
   readonly commitTimestamp: number;
   /** Wall-clock expiry time that overrides the configured retention. Set only if the client requested one. */
   readonly expireTimestamp?: number;
+  /** Set only for a mirror partition that has followed a truncation: the last one that the coordinator knew of. */
+  readonly truncationEpoch?: number;
 }
 
 /** The persisted state of a classic group member. */

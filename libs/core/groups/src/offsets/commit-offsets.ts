@@ -55,7 +55,7 @@ export function writeOffsets(
       groupId: request.groupId,
       topic,
       partition: wanted.partition,
-      value: committedOffset(wanted, context.now().wallMs, request.retentionTimeMs),
+      value: committedOffset(context, topic, wanted, request.retentionTimeMs),
       ...(request.transaction === undefined ? {} : { transaction: request.transaction }),
     })),
   );
@@ -80,11 +80,20 @@ export function writeOffsets(
 }
 
 function committedOffset(
-  { offset, leaderEpoch, metadata }: OffsetToCommit,
-  commitTimestamp: number,
+  context: GroupContext,
+  topic: string,
+  { partition, offset, leaderEpoch, metadata }: OffsetToCommit,
   retentionTimeMs: number | undefined,
 ): CommittedOffset {
-  const value = { offset, leaderEpoch, metadata, commitTimestamp };
+  const commitTimestamp = context.now().wallMs;
+  const truncationEpoch = context.topics().truncationEpoch(topic, partition);
+  const value = {
+    offset,
+    leaderEpoch,
+    metadata,
+    commitTimestamp,
+    ...(truncationEpoch !== undefined && { truncationEpoch }),
+  };
   if (retentionTimeMs === undefined) return value;
   const expireTimestamp = Math.min(Number.MAX_SAFE_INTEGER, commitTimestamp + retentionTimeMs);
   return { ...value, expireTimestamp };

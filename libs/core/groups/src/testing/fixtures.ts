@@ -50,6 +50,7 @@ export function topicsView(counts: ReadonlyMap<string, number>, version: number)
     byName: (name) => known.get(name),
     byId: (id) => known.get(id),
     names: () => counts.keys(),
+    truncationEpoch: () => undefined,
   };
 }
 

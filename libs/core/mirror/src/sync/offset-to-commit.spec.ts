@@ -1,6 +1,13 @@
 import { offsetToCommit } from './offset-to-commit';
 
-const SOURCE = { sourceOffset: 50, metadata: 'm', hasChanged: false, highWatermark: 100, logEndOffset: 100 };
+const SOURCE = {
+  sourceOffset: 50,
+  metadata: 'm',
+  hasChanged: false,
+  highWatermark: 100,
+  logEndOffset: 100,
+  truncationEpoch: undefined,
+};
 const LOCAL = { offset: 50, metadata: 'm', commitTimestamp: 1_500 };
 const TIMES = { refreshBeforeMs: 1_000, endsReadAtMs: 2_000 };
 
@@ -11,6 +18,8 @@ describe('offsetToCommit', () => {
     ['leaves an equal offset', {}, {}, undefined],
     ['follows the metadata', {}, { metadata: '' }, [50, 'm']],
     ['repeats a commit before it expires', {}, { commitTimestamp: 999 }, [50, 'm']],
+    ['repeats a commit that predates a truncation', { truncationEpoch: 4 }, { truncationEpoch: 3 }, [50, 'm']],
+    ['leaves a commit that follows a truncation', { truncationEpoch: 4 }, { truncationEpoch: 4 }, undefined],
     ['clamps to the high watermark, without the metadata', { highWatermark: 30 }, undefined, [30, '']],
     ['does not move back for an unchanged source', {}, { offset: 100 }, undefined],
     ['moves back for a changed source', { hasChanged: true }, { offset: 100 }, [50, 'm']],

@@ -1,4 +1,5 @@
 import { clampCommittedOffset, type Int64 } from '@milena/model';
+import { predatesTruncation } from './truncated-offsets';
 
 /** A group's offset in one partition of the source cluster, and the ends of the mirror partition. */
 interface MirroredOffset {
@@ -8,6 +9,8 @@ interface MirroredOffset {
   readonly hasChanged: boolean;
   readonly highWatermark: number;
   readonly logEndOffset: number;
+  /** The `truncationEpoch` of the mirror partition. */
+  readonly truncationEpoch: number | undefined;
 }
 
 /** A group's offset in this cluster. */
@@ -15,6 +18,7 @@ interface LocalOffset {
   readonly offset: Int64;
   readonly metadata: string;
   readonly commitTimestamp: number;
+  readonly truncationEpoch?: number;
 }
 
 /** Wall-clock times in milliseconds. */
@@ -27,7 +31,7 @@ interface Times {
 
 /** Returns what to commit for a group that has no members in this cluster; undefined to leave its offset as it is. */
 export function offsetToCommit(
-  { sourceOffset, metadata, hasChanged, highWatermark, logEndOffset }: MirroredOffset,
+  { sourceOffset, metadata, hasChanged, highWatermark, logEndOffset, truncationEpoch }: MirroredOffset,
   local: LocalOffset | undefined,
   { endsReadAtMs, refreshBeforeMs }: Times,
 ): { readonly offset: number; readonly metadata: string } | undefined {
@@ -36,7 +40,9 @@ export function offsetToCommit(
   if (local === undefined || local.offset < wanted.offset) return wanted;
   if (local.offset === wanted.offset) {
     const hasOtherMetadata = wanted.offset === sourceOffset && local.metadata !== metadata;
-    return hasOtherMetadata || local.commitTimestamp < refreshBeforeMs ? wanted : undefined;
+    // An offset that is right again after a truncation needs a new commit, or its coordinator would move it back.
+    const isStale = local.commitTimestamp < refreshBeforeMs || predatesTruncation(local, truncationEpoch);
+    return hasOtherMetadata || isStale ? wanted : undefined;
   }
   // Otherwise the group has moved to this cluster, or a new leader's high watermark has not caught up yet.
   const isBeyondEnd = local.offset > logEndOffset && local.commitTimestamp < endsReadAtMs;

@@ -9,7 +9,7 @@ export const offsetCommitKey = defineRecordSchema(
 
 /**
  * A committed offset in `__consumer_offsets`. v1 has its own expiry time; v3 adds the leader epoch (KIP-320); v4 is
- * flexible and adds the topic id (KIP-848).
+ * flexible and adds the topic id (KIP-848). The tags from 10,000 on are Milena's, and Kafka skips them.
  */
 export const offsetCommitValue = defineRecordSchema(
   {
@@ -19,6 +19,8 @@ export const offsetCommitValue = defineRecordSchema(
     commitTimestamp: int64('0+'),
     expireTimestamp: int64Clamped('1', { default: -1 }),
     topicId: uuid('4+', { tag: 0 }),
+    truncationEpoch: int32('4+', { tag: 10_000, default: -1 }),
+    taggedExpireTimestamp: int64Clamped('4+', { tag: 10_001, default: -1 }),
   },
   { min: 0, max: 4, flexibleFrom: 4 },
 );

@@ -18,6 +18,9 @@ export class CoordinatedLink extends MirrorFixture {
     super({ ...options, config: { ...config, ...options.config } }, { config });
   }
 
+  /** How far the clock with which `change` stamps its records is ahead of the brokers'. */
+  controllerClockOffsetMs = 0;
+
   /** Starts both clusters. The source has `TOPIC` with three records, on its broker 1. */
   static async start(options?: ClusterFixtureOptions): Promise<CoordinatedLink> {
     const fixture = new CoordinatedLink(options);
@@ -68,7 +71,8 @@ export class CoordinatedLink extends MirrorFixture {
   change(change: MirrorChange, ...names: readonly string[]): void {
     const topicIds = names.flatMap((name) => this.mirror(name)?.topicId ?? []);
     const request = { principal: '', validateOnly: false, timeoutMs: 0, linkId: LINK.id, topicIds, change };
-    this.log.append(changeMirrorState(this.log.image, request, Math.floor(this.time.clock.wallMs())).records);
+    const wallMs = Math.floor(this.time.clock.wallMs()) + this.controllerClockOffsetMs;
+    this.log.append(changeMirrorState(this.log.image, request, wallMs).records);
   }
 
   promote({ idleMs = 2_000, traceparent = '', skipsTakenNames = false, names = [] as readonly string[] } = {}): void {

@@ -1,7 +1,7 @@
 import type { Plain } from '@milena/cluster-protocol';
 import { byTopic } from '@milena/kafka-client';
 import { isReadOnlyMirror, type MetadataImage } from '@milena/metadata';
-import { offsetToCommit } from '@milena/mirror';
+import { offsetToCommit, truncationEpoch } from '@milena/mirror';
 import { failure, success, type ErrorName, type Result, type Uuid } from '@milena/model';
 import type * as Rpc from '@milena/proto/broker/broker_mirror_coordinator';
 import type { CoordinatorContext } from '../coordinator-context';
@@ -69,10 +69,9 @@ export class OffsetCommitter {
         continue;
       }
       const hasChanged = source.hasChanged || (source.isFirstSync && !hasMoved);
-      // An offset that is right again after a truncation needs a later timestamp, or `OffsetRewinder` would move it back.
-      const lossMs = this.context.image().mirrorPartition(source.topicId, source.partition)?.lastLossAtMs ?? -1;
-      const times = { endsReadAtMs: request.endsReadAtMs, refreshBeforeMs: Math.max(refreshBeforeMs, lossMs + 1) };
-      const wanted = offsetToCommit({ ...source, hasChanged }, local, times);
+      const epoch = truncationEpoch(this.context.image(), source.topicId, source.partition);
+      const times = { endsReadAtMs: request.endsReadAtMs, refreshBeforeMs };
+      const wanted = offsetToCommit({ ...source, hasChanged, truncationEpoch: epoch }, local, times);
       if (wanted !== undefined) commits.push({ topic, partition: source.partition, ...wanted });
       else if (local !== undefined && local.offset > source.sourceOffset) aheadCount += 1;
     }

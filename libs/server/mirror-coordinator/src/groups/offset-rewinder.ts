@@ -1,7 +1,7 @@
 import type { GroupImage } from '@milena/group-metadata';
 import { byTopic } from '@milena/kafka-client';
 import { OFFSETS_TOPIC, type MetadataDelta, type MetadataImage } from '@milena/metadata';
-import { truncatedOffsets, type TruncatedOffsets } from '@milena/mirror';
+import { predatesTruncation, truncatedOffsets, type TruncatedOffsets } from '@milena/mirror';
 import { errorInfo, type Uuid } from '@milena/model';
 import { sleep, TimeSlicer } from '@milena/platform';
 import type { CoordinatorContext } from '../coordinator-context';
@@ -89,9 +89,9 @@ export class OffsetRewinder {
   #voidOffsets(group: GroupImage | undefined): readonly TruncatedOffsets[] {
     const image = this.context.image();
     return [...(group?.offsets ?? [])].flatMap(([topic, offsets]) =>
-      (this.#truncated.get(image.topicByName(topic)?.id ?? '') ?? []).filter(({ partition, endOffset, untilMs }) => {
+      (this.#truncated.get(image.topicByName(topic)?.id ?? '') ?? []).filter(({ partition, endOffset, epoch }) => {
         const local = offsets.get(partition);
-        return local !== undefined && local.offset > endOffset && local.commitTimestamp <= untilMs;
+        return local !== undefined && local.offset > endOffset && predatesTruncation(local, epoch);
       }),
     );
   }

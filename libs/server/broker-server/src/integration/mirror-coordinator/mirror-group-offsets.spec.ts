@@ -12,8 +12,9 @@ async function compare(fixture: CoordinatedLink) {
 }
 
 /** Mirrors offsets 1 and 5 of two groups. The source then hangs, and the mirror is stopped to be truncated to 3. */
-async function stoppedAtTruncation() {
+async function stoppedAtTruncation(controllerClockOffsetMs: number) {
   const fixture = await CoordinatedLink.start();
+  fixture.controllerClockOffsetMs = controllerClockOffsetMs;
   await fixture.source.produced(1, ['d', 'e']);
   await fixture.commit(fixture.source, 'behind', 1);
   await fixture.commit(fixture.source, 'g', 5, 'note');
@@ -29,36 +30,39 @@ async function stoppedAtTruncation() {
   return fixture;
 }
 
-describe('a group offset beyond a truncation', () => {
-  it('moves back without the source', async () => {
-    const fixture = await stoppedAtTruncation();
-    fixture.change({ action: 'resume', truncates: true, acceptsMissedTombstones: false });
-    await fixture.time.advance(200);
-    expect([await fixture.committed('g'), await fixture.committed('behind')]).toEqual(['3', '1']);
-  });
+describe.each([0, -600_000, 600_000])(
+  'a group offset beyond a truncation, with the controller %i ms ahead',
+  (clockOffsetMs) => {
+    it('moves back without the source', async () => {
+      const fixture = await stoppedAtTruncation(clockOffsetMs);
+      fixture.change({ action: 'resume', truncates: true, acceptsMissedTombstones: false });
+      await fixture.time.advance(200);
+      expect([await fixture.committed('g'), await fixture.committed('behind')]).toEqual(['3', '1']);
+    });
 
-  it('moves back at a failover if it arrived late, and a later commit stays', async () => {
-    const fixture = await stoppedAtTruncation();
-    fixture.change({ action: 'resume', truncates: true, acceptsMissedTombstones: false });
-    await fixture.time.advance(200);
-    await fixture.commit(fixture, 'g', 5);
-    await fixture.time.advance(10);
-    fixture.change({ action: 'failover', cutovers: [] });
-    await fixture.time.advance(10);
-    await fixture.commit(fixture, 'local', 4);
-    await fixture.time.advance(1_000);
-    expect([await fixture.committed('g'), await fixture.committed('local')]).toEqual(['3', '4']);
-  });
+    it('moves back at a failover if it arrived late, and a later commit stays', async () => {
+      const fixture = await stoppedAtTruncation(clockOffsetMs);
+      fixture.change({ action: 'resume', truncates: true, acceptsMissedTombstones: false });
+      await fixture.time.advance(200);
+      await fixture.commit(fixture, 'g', 5);
+      await fixture.time.advance(10);
+      fixture.change({ action: 'failover', cutovers: [] });
+      await fixture.time.advance(10);
+      await fixture.commit(fixture, 'local', 4);
+      await fixture.time.advance(1_000);
+      expect([await fixture.committed('g'), await fixture.committed('local')]).toEqual(['3', '4']);
+    });
 
-  it('moves back after a restart of the brokers', async () => {
-    const fixture = await stoppedAtTruncation();
-    for (const id of [1, 2]) fixture.kill(id);
-    fixture.change({ action: 'resume', truncates: true, acceptsMissedTombstones: false });
-    await fixture.start(1, 2);
-    await fixture.rounds(3);
-    expect(await fixture.committed('g')).toBe('3');
-  });
-});
+    it('moves back after a restart of the brokers', async () => {
+      const fixture = await stoppedAtTruncation(clockOffsetMs);
+      for (const id of [1, 2]) fixture.kill(id);
+      fixture.change({ action: 'resume', truncates: true, acceptsMissedTombstones: false });
+      await fixture.start(1, 2);
+      await fixture.rounds(3);
+      expect(await fixture.committed('g')).toBe('3');
+    });
+  },
+);
 
 describe('the group offsets of a link', () => {
   it.each([7, 9])('follow the source with OffsetFetch %i, up to the end of the mirror', async (version) => {
