@@ -48,7 +48,7 @@ const logs: Logs = {
 };
 
 interface StartedRun extends Run {
-  clients: ReturnType<typeof startClients>;
+  clients: Awaited<ReturnType<typeof startClients>>;
   links: Awaited<ReturnType<typeof startMirrorLinks>> | undefined;
 }
 
@@ -123,7 +123,7 @@ async function exercise() {
   startObservers({ cluster, variant, history, logs });
   const links = system.isMilena ? await startMirrorLinks({ cluster, history, logs }) : undefined;
   print('starting the clients');
-  const clients = startClients({ cluster, variant, history, logs });
+  const clients = await startClients({ cluster, variant, history, logs });
   clients.flows.push(...(links?.flows ?? []));
   const run = { cluster, history, timeline, print, clients, links };
   try {

@@ -5,7 +5,7 @@ import type { Node } from './cluster/node.ts';
 import { EVENTS, isolatedBrokerIds, partitionsAtRisk, type PlacedEvent } from './events/events.ts';
 import { DISTURBANCES, type Effect, type History, type Entry } from './history.ts';
 import { describeEvent, type Event, type Step } from './schedule.ts';
-import { sleepSeconds, waitFor } from './wait-for.ts';
+import { sleepSeconds, waitFor, waitForFlows } from './wait-for.ts';
 
 /** A period of the timeline, in epoch milliseconds. */
 export interface Period {
@@ -85,13 +85,7 @@ async function withNodes(cluster: Cluster, events: Event[]): Promise<PlacedEvent
 
 /** Waits until every client has completed work that it began after this call. */
 export function waitForClients({ history, clients }: Run) {
-  const since = Date.now();
-  return waitFor(() => {
-    const behind = history.behind(clients.flows, since);
-    return behind.length === 0
-      ? undefined
-      : `${behind.length} flows have no progress: ${behind.slice(0, 12).join(', ')}`;
-  });
+  return waitForFlows(history, clients.flows);
 }
 
 /** Otherwise the controller does this every five minutes, also in a quiet period. */

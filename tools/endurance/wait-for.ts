@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { History } from './history.ts';
 
 /**
  * The time within which the cluster and every client must recover once a fault has ended. With their default timeouts,
@@ -13,6 +14,17 @@ export async function waitFor(whyNot: () => string | undefined | Promise<string 
     if (Date.now() > deadline) throw new Error(`after ${RECOVERY_TIMEOUT_MS / 1000} s, ${reason}`);
     await delay(250);
   }
+}
+
+/** Waits until each of the flows has completed work that it began after this call. */
+export function waitForFlows(history: History, flows: string[]) {
+  const since = Date.now();
+  return waitFor(() => {
+    const behind = history.behind(flows, since);
+    return behind.length === 0
+      ? undefined
+      : `${behind.length} flows have no progress: ${behind.slice(0, 12).join(', ')}`;
+  });
 }
 
 export const sleepSeconds = (seconds: number) => delay(seconds * 1000);

@@ -9,11 +9,12 @@ import type { Cluster, PartitionReport } from '../cluster/cluster.ts';
 import type { Logs } from '../cluster/node.ts';
 import type { History, Entry } from '../history.ts';
 import { javaClassPath } from '../prerequisites.ts';
+import { waitForFlows } from '../wait-for.ts';
 import { createBulkLimit } from './bulk-limit.ts';
 import { callGateway, GATEWAY_FLOW } from './call-gateway.ts';
 import { produceValidated, VALIDATED_FLOW } from './produce-validated.ts';
 import { registerSchemas } from './register-schemas.ts';
-import { committingGroups, flowsOf, PAUSE_MS, type Variant } from './workload.ts';
+import { committingGroups, flowsOf, PAUSE_MS, type Client, type Variant } from './workload.ts';
 
 /**
  * Real clients have their own cores. Here they would take the CPU from the nodes just when these need it: after a fault,
@@ -98,7 +99,7 @@ export function startObservers({ cluster, variant, history, logs }: Surroundings
 }
 
 /** Starts all clients for which the cluster has a service. `flows` are those in which they must make progress. */
-export function startClients({ cluster, variant, history, logs }: Surroundings) {
+export async function startClients({ cluster, variant, history, logs }: Surroundings) {
   const hasGateway = cluster.withRole('gateway').length > 0;
   const clients = variant.clients.filter(({ kind }) => kind !== 'lock' || cluster.withRole('shim').length > 0);
   const workload = writeWorkload({ cluster, variant }, 'clients', clients);
@@ -106,7 +107,7 @@ export function startClients({ cluster, variant, history, logs }: Surroundings) 
   function onEntry(entry: Entry) {
     history.add(entry);
     const limit = bulkLimitAfter(entry);
-    if (limit !== undefined) programs[0]!.stdin.write(`bulk-limit ${limit}\n`);
+    if (limit !== undefined) java.stdin.write(`bulk-limit ${limit}\n`);
   }
   const start = (name: string, command: string[]) =>
     startProgram({
@@ -116,18 +117,19 @@ export function startClients({ cluster, variant, history, logs }: Surroundings) 
       logs,
       onEntry,
     });
-  const programs = [start('java-clients', JAVA_CLIENTS), start('librdkafka-clients', LIBRDKAFKA_CLIENTS)];
+  const flowsOfAll = (some: readonly Client[]) => [...new Set(some.flatMap((each) => flowsOf(each, variant.topics)))];
+  // A cold JVM needs half a minute of CPU time to connect its clients. Beside the other clients, and at its low priority,
+  // it would get that only in about two minutes.
+  const java = start('java-clients', JAVA_CLIENTS);
+  await waitForFlows(history, flowsOfAll(clients.filter(({ library, output }) => library === 'java' && output)));
+  const programs = [java, start('librdkafka-clients', LIBRDKAFKA_CLIENTS)];
   const stops = hasGateway ? [callGateway(cluster, history), produceValidated(cluster, history)] : [];
   let pauseMs = PAUSE_MS;
   const schemas = registerSchemas(cluster, history, () => 2 * pauseMs);
   const send = (command: `pause-ms ${number}` | 'stop-writing' | 'audit') =>
     programs.forEach(({ stdin }) => stdin.write(`${command}\n`));
   return {
-    flows: [
-      ...new Set(clients.flatMap((client) => flowsOf(client, variant.topics))),
-      ...(hasGateway ? [GATEWAY_FLOW, VALIDATED_FLOW] : []),
-      ...schemas.flows,
-    ],
+    flows: [...flowsOfAll(clients), ...(hasGateway ? [GATEWAY_FLOW, VALIDATED_FLOW] : []), ...schemas.flows],
     auditSchemas: schemas.audit,
     producerCount: clients.filter(({ kind }) => kind === 'producer').length,
     send,
