@@ -1,5 +1,5 @@
 // Runs one step of the schedule, and waits until the cluster and the clients have recovered from it.
-import { ACKS_1_TOPIC, PAUSE_MS, QUIET_PAUSE_MS } from './clients/workload.ts';
+import { ACKS_1_TOPIC } from './clients/workload.ts';
 import type { Cluster, PartitionState } from './cluster/cluster.ts';
 import type { Node } from './cluster/node.ts';
 import { EVENTS, isolatedBrokerIds, partitionsAtRisk, type PlacedEvent } from './events/events.ts';
@@ -28,7 +28,7 @@ export interface Period {
 export interface Run {
   cluster: Cluster;
   history: History;
-  clients: { flows: string[]; setPause: (ms: number) => void };
+  clients: { flows: string[]; setQuiet: (isQuiet: boolean) => void };
   timeline: Period[];
   print: (line: string) => void;
 }
@@ -102,7 +102,7 @@ async function electPreferredLeaders(run: Run) {
 }
 
 async function runEvents(run: Run, planned: Event[]) {
-  const { cluster, history, print } = run;
+  const { cluster, history, clients, print } = run;
   const applies = ({ kind, target, node }: PlacedEvent) =>
     (cluster.system.isMilena || !EVENTS[kind].isMilenaOnly) &&
     (cluster.system.brokersPerMachine > 1 || !EVENTS[kind].needsSupervisor) &&
@@ -127,7 +127,7 @@ async function runEvents(run: Run, planned: Event[]) {
     await Promise.all(
       events.map(async (event) => {
         await sleepSeconds(event.afterSeconds);
-        await EVENTS[event.kind].run({ ...event, cluster, history, note });
+        await EVENTS[event.kind].run({ ...event, cluster, history, clients, note });
       }),
     );
     period.healedAt = Date.now();
@@ -157,7 +157,7 @@ async function deleteStrayDirectories({ cluster, history, print }: Run) {
 
 async function runQuietPeriod(run: Run, seconds: number) {
   const { cluster, history, clients } = run;
-  clients.setPause(QUIET_PAUSE_MS);
+  clients.setQuiet(true);
   await deleteStrayDirectories(run);
   await waitFor(() => {
     const recent = DISTURBANCES.flatMap((type) => history.of(type).slice(-1)).find(
@@ -174,7 +174,7 @@ async function runQuietPeriod(run: Run, seconds: number) {
     for (const node of cluster.nodes)
       history.add({ type: 'sample', client: node.name, at: Date.now(), role: node.role, ...node.measure() });
   });
-  clients.setPause(PAUSE_MS);
+  clients.setQuiet(false);
 }
 
 /** Throws if the cluster or a client does not recover in time, or if a command of the operator fails. */

@@ -12,6 +12,7 @@ import { javaClassPath } from '../prerequisites.ts';
 import { waitForFlows } from '../wait-for.ts';
 import { createBulkLimit } from './bulk-limit.ts';
 import { callGateway, GATEWAY_FLOW } from './call-gateway.ts';
+import { startPace } from './pace.ts';
 import { produceValidated, VALIDATED_FLOW } from './produce-validated.ts';
 import { registerSchemas } from './register-schemas.ts';
 import { committingGroups, flowsOf, PAUSE_MS, type Client, type Variant } from './workload.ts';
@@ -124,23 +125,20 @@ export async function startClients({ cluster, variant, history, logs }: Surround
   await waitForFlows(history, flowsOfAll(clients.filter(({ library, output }) => library === 'java' && output)));
   const programs = [java, start('librdkafka-clients', LIBRDKAFKA_CLIENTS)];
   const stops = hasGateway ? [callGateway(cluster, history), produceValidated(cluster, history)] : [];
-  let pauseMs = PAUSE_MS;
-  const schemas = registerSchemas(cluster, history, () => 2 * pauseMs);
   const send = (command: `pause-ms ${number}` | 'stop-writing' | 'audit') =>
     programs.forEach(({ stdin }) => stdin.write(`${command}\n`));
+  const pace = startPace((ms) => send(`pause-ms ${ms}`));
+  const schemas = registerSchemas(cluster, history, () => 2 * pace.pauseMs());
   return {
     flows: [...flowsOfAll(clients), ...(hasGateway ? [GATEWAY_FLOW, VALIDATED_FLOW] : []), ...schemas.flows],
     auditSchemas: schemas.audit,
     producerCount: clients.filter(({ kind }) => kind === 'producer').length,
     send,
-    /** Sets the pause between two rounds of the client programs. The writers of schemas change their pace with it. */
-    setPause(ms: number) {
-      pauseMs = ms;
-      send(`pause-ms ${ms}`);
-    },
+    setQuiet: pace.setQuiet,
     /** Makes the programs log the stack of every thread. */
     logStacks: () => programs.forEach((program) => program.kill('SIGQUIT')),
     stop() {
+      pace.stop();
       for (const stop of stops) stop();
       for (const { stdin } of programs) stdin.end();
     },

@@ -21,6 +21,7 @@ export interface PlacedEvent extends Event {
 interface RunningEvent extends PlacedEvent {
   cluster: Cluster;
   history: History;
+  clients: { setQuiet: (isQuiet: boolean) => void };
   note: (text: string) => void;
 }
 

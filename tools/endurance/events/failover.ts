@@ -13,6 +13,8 @@ import { watchProcesses } from './process-events.ts';
 /** The default of `broker.fast.fencing.backoff.ms`. */
 const FENCING_BACKOFF_MS = 60_000;
 const POLL_MS = 50;
+/** The time in which the nodes work off what the clients have sent at their full pace. */
+const SETTLE_MS = 10_000;
 const TOPIC = 'created-in-outage';
 
 const leadsAcks1 = ({ partitions }: Cluster, id: number) =>
@@ -75,9 +77,13 @@ async function killAndMeasure({ cluster, history, node, note }: Running<'failove
 }
 
 export async function failover(event: Running<'failover'>) {
-  const { cluster, node } = event;
+  const { cluster, clients, node } = event;
+  // Otherwise the measurement would be of the queue for the cores.
+  clients.setQuiet(true);
+  await delay(SETTLE_MS);
   await waitUntilFastFencingApplies(event);
   await killAndMeasure(event);
+  clients.setQuiet(false);
   await cluster.operator.milena(['topic', 'create', TOPIC, '--partitions', '12']);
   await cluster.operator.milena(['topic', 'add-partitions', TOPIC, '--total', '24']);
   node.start();
