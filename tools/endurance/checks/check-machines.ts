@@ -6,13 +6,16 @@ const REPLICATION_FACTOR = 3;
 const FAILOVER_MS_MAX = 2_000;
 /** A broker that has writes with `acks=1` is fenced when its session of 9 s expires. */
 const ACKS_1_FAILOVER_MS_MAX = 9_000 + FAILOVER_MS_MAX;
+/** The gateway has no priority, and the failover itself keeps all cores busy. A single call has taken 2.1 s then. */
+const REPORT_MS_MAX = 3_000;
 /** The brokers of a killed supervisor are killed at once. A new supervisor waits this long for their locks. */
 const ORPHAN_MS_MAX = 1_000;
 
 /** While a replica moves within its machine, the partition has a fourth replica, and still spans three machines. */
 const sharesMachine = ({ replicas }: Entry<'assignment'>) =>
   new Set(replicas.map(({ machine }) => machine)).size < REPLICATION_FACTOR;
-const isSlow = ({ ms, hasAcks1 }: Entry<'failover'>) => ms > (hasAcks1 ? ACKS_1_FAILOVER_MS_MAX : FAILOVER_MS_MAX);
+const isSlow = ({ fencedMs, ms, hasAcks1 }: Entry<'failover'>) =>
+  fencedMs > (hasAcks1 ? ACKS_1_FAILOVER_MS_MAX : FAILOVER_MS_MAX) || ms - fencedMs > REPORT_MS_MAX;
 /** Only a supervisor that is killed cannot wait for its brokers. */
 const hasOutlived = ({ ms, wasKilled }: Entry<'orphans'>) => !wasKilled || ms > ORPHAN_MS_MAX;
 

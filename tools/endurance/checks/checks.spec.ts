@@ -237,10 +237,10 @@ describe('machines', () => {
   const assignment = (...ids: number[]): Draft => {
     return { type: 'assignment', name: 't-0', replicas: ids.map((id) => ({ id, machine: `machine-${id % 1000}` })) };
   };
-  const failover = (ms: number, hasAcks1 = false): Draft => ({
+  const failover = (ms: number, hasAcks1 = false, fencedMs = ms): Draft => ({
     type: 'failover',
     brokerId: 1,
-    fencedMs: 200,
+    fencedMs,
     ms,
     hasAcks1,
   });
@@ -256,7 +256,8 @@ describe('machines', () => {
   it.each([
     ['two replicas on one machine', assignment(1, 1001, 2), /two replicas on one machine: t-0 on 1 /],
     ['a reassignment between such assignments', assignment(1, 1001, 2, 1002), /two replicas on one machine/],
-    ['a failover of more than 2 s', failover(2001), /too late: broker 1 after 2001 ms \(fenced after 200 ms\)/],
+    ['a failover of more than 2 s', failover(2001), /too late: broker 1 after 2001 ms \(fenced after 2001 ms\)/],
+    ['new leaders that the gateway reports late', failover(3201, false, 200), /too late/],
     ['a failover with acks=1 long after the session', failover(11_001, true), /too late/],
     ['a broker that runs on after its supervisor was killed', orphans(1_001, true), /outlived/],
     ['a supervisor that exits before its brokers', orphans(20, false), /outlived/],
