@@ -1,15 +1,15 @@
 export { BrokerReplicas } from './broker-replicas';
 export type { FetchEntry, FetchOutcome, FetchRequest } from './fetch/fetch-request';
-export type { RemoteReads } from './fetch/remote-reads';
+export type { RemoteReads } from './tiering/remote-reads';
 export { BrokerDirectory, type OpenedDirectory } from './log-dirs/broker-directory';
 export { cleanShutdownEpochOf } from './log-dirs/clean-shutdown-epoch';
 export { BrokerStrays } from './log-dirs/broker-strays';
-export type { DescribedReplica, DirectoryState, LogDirectories } from './log-dirs/log-directories';
+export type { DescribedReplica, DirectoryState, LogDirectories } from './placement/log-directories';
 export { Throttler } from './log-dirs/throttler';
 export type { MirrorBlocker, MirrorLeader } from './mirror/mirror-leader';
 export type { MirrorLeaders } from './mirror/mirror-leaders';
-export type { CurrentLeader } from './partition/current-leader';
-export type { Isolation } from './partition/isolation';
+export type { CurrentLeader } from './replica/current-leader';
+export type { Isolation } from './replica/isolation';
 export type {
   EpochEndResult,
   EpochEndQuery,
@@ -29,7 +29,7 @@ export type { ReplicaLogs } from './replica-logs';
 export type { ReplicaManager } from './replica-manager';
 export { partitionAttributes } from './tracing/partition-attributes';
 export { loadRecords } from './fetch/load-records';
-export { readCommittedBatches } from './fetch/read-committed-batches';
+export { readCommittedBatches } from './read-committed-batches';
 export type { AbandonedReplicas } from './partition-assignment';
 export type { UploadBlocker } from './tiering/partition-tiering';
 export { LOST_DOWNLOADS, type RemoteLogs, type RestartPoint } from './tiering/remote-logs';

@@ -13,13 +13,13 @@ import {
 import type { DiskError, Logger } from '@milena/platform';
 import type { BrokerDirectories } from './log-dirs/broker-directories';
 import type { BrokerDirectory } from './log-dirs/broker-directory';
-import type { AssignmentsManager } from './log-dirs/assignments-manager';
+import type { AssignmentsManager } from './placement/assignments-manager';
 import type { HostedPartitions } from './partition/hosted-partitions';
-import { onDisk } from './partition/on-disk';
+import { onDisk } from './replica/on-disk';
 import { Partition } from './partition/partition';
-import type { PartitionOptions } from './partition/partition-options';
+import type { PartitionOptions } from './replica/partition-options';
 import type { ReplicaFetchers } from './replication/replica-fetchers';
-import type { TopicSettings } from './partition/topic-settings';
+import type { TopicSettings } from './replica/topic-settings';
 
 /**
  * Leader changes per metadata batch above which only a summary is logged. A log line costs about half as much as

@@ -4,12 +4,12 @@ import type { BrokerTraffic } from '../traffic/broker-traffic';
 import { DiskFetch } from './disk-fetch';
 import type { FetchOutcome, FetchRequest } from './fetch-request';
 import type { HostedPartitions } from '../partition/hosted-partitions';
-import type { Isolation } from '../partition/isolation';
-import type { Purgatory } from '../purgatory';
+import type { Isolation } from '../replica/isolation';
+import type { Purgatory } from '../purgatory/purgatory';
 import type { Partition } from '../partition/partition';
 import { preferredReadReplica } from './preferred-read-replica';
 import { failedFetch, readForClient } from './read-for-client';
-import type { RemoteReads } from './remote-reads';
+import type { RemoteReads } from '../tiering/remote-reads';
 
 /**
  * Maximum record bytes per response that are read eagerly. The rest is read while the response is sent, so that a slow

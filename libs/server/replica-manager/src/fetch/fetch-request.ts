@@ -1,8 +1,8 @@
 import type { LazyBytes } from '@milena/bytes';
 import type { RemoteMiss } from '@milena/log-store';
 import type { ErrorName, Offset, TopicPartition, Uuid } from '@milena/model';
-import type { CurrentLeader } from '../partition/current-leader';
-import type { Isolation } from '../partition/isolation';
+import type { CurrentLeader } from '../replica/current-leader';
+import type { Isolation } from '../replica/isolation';
 
 /** One partition of a consumer's fetch request. */
 export interface FetchEntry {

@@ -4,7 +4,7 @@ import { divergenceOf } from '@milena/replication';
 import type { DiskFetch } from './disk-fetch';
 import type { FetchEntry, FetchOutcome } from './fetch-request';
 import { epochHistory } from '../partition/epoch-history';
-import type { Isolation } from '../partition/isolation';
+import type { Isolation } from '../replica/isolation';
 import type { Partition } from '../partition/partition';
 import { toRead, type LazyReadBudget } from '../partition/read-records';
 

@@ -1,6 +1,6 @@
 import type { ErrorName, TopicPartition, Uuid } from '@milena/model';
-import type { CurrentLeader } from './current-leader';
-import type { Isolation } from './isolation';
+import type { CurrentLeader } from '../replica/current-leader';
+import type { Isolation } from '../replica/isolation';
 
 /** The offset to look up: a timestamp in milliseconds, or one of Kafka's special timestamps, in the order -1 to -6. */
 export type OffsetSpec =

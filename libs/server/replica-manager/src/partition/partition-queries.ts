@@ -2,7 +2,7 @@ import { errorInfo, failure, NO_EPOCH, success, topicPartitionName, type ErrorNa
 import type { TopicPartition } from '@milena/model';
 import type { Platform } from '@milena/platform';
 import type { ProducerEntry } from '@milena/replication';
-import type { RemoteReads } from '../fetch/remote-reads';
+import type { RemoteReads } from '../tiering/remote-reads';
 import { deleteRecords } from './delete-records';
 import { epochEnd } from './epoch-end';
 import type { HostedPartitions, PartitionLookup } from './hosted-partitions';

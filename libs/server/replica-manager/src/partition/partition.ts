@@ -19,14 +19,14 @@ import { DiskError } from '@milena/platform';
 import { ALL_EPOCHS_MIRRORED, type LeaderState } from '@milena/replication';
 import type { BrokerDirectory } from '../log-dirs/broker-directory';
 import { PartitionTiering } from '../tiering/partition-tiering';
-import type { CurrentLeader } from './current-leader';
-import type { Isolation } from './isolation';
-import { LocalReplica } from './local-replica';
-import { PartitionFollower } from './partition-follower';
-import { PartitionLeader } from './partition-leader';
-import type { PartitionOptions } from './partition-options';
-import type { PartitionRole } from './partition-role';
-import type { TopicSettings } from './topic-settings';
+import type { CurrentLeader } from '../replica/current-leader';
+import type { Isolation } from '../replica/isolation';
+import { LocalReplica } from '../replica/local-replica';
+import { PartitionFollower } from '../replica/partition-follower';
+import { PartitionLeader } from '../replica/partition-leader';
+import type { PartitionOptions } from '../replica/partition-options';
+import type { PartitionRole } from '../replica/partition-role';
+import type { TopicSettings } from '../replica/topic-settings';
 
 /** A partition with a replica on this broker: its log, and the changes between its leader and follower role. */
 export class Partition {

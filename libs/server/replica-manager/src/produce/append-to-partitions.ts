@@ -6,7 +6,7 @@ import type { BatchResult, BatchView, RejectedBatch } from '@milena/record-batch
 import type { LeaderState } from '@milena/replication';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
-import { spanOfAppend, spanOfWait } from '../tracing/append-spans';
+import { spanOfAppend, spanOfWait } from './append-spans';
 import type { TracedAppends } from '../tracing/traced-appends';
 import type { BrokerTraffic } from '../traffic/broker-traffic';
 import { admissionError, admitTransaction, type VerifyTransaction } from './admit-transaction';

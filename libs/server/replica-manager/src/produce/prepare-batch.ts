@@ -12,7 +12,7 @@ import {
   type RecordRules,
 } from '@milena/record-batch';
 import { openRecords } from '../partition/open-records';
-import type { TopicSettings } from '../partition/topic-settings';
+import type { TopicSettings } from '../replica/topic-settings';
 import type { ProduceDecompression } from './produce-decompression';
 import type { SchemaCheck } from './schema-check';
 

@@ -1,6 +1,6 @@
 import { sleep } from '@milena/platform';
 import { REJECTED_RECORDS_MAX, type BatchResult, type BatchView } from '@milena/record-batch';
-import type { TopicSettings } from '../partition/topic-settings';
+import type { TopicSettings } from '../replica/topic-settings';
 import type { AppendRequest } from './append-request';
 import type { PendingAppend } from './pending-append';
 import { prepareBatch, type PrepareContext } from './prepare-batch';

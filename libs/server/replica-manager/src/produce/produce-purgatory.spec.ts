@@ -1,6 +1,6 @@
 import { offset } from '@milena/model';
 import { createVirtualTime } from '@milena/platform/testing';
-import { AckQueue } from '../partition/ack-queue';
+import { AckQueue } from '../replica/ack-queue';
 import type { AppendOutcome } from './append-request';
 import { ProducePurgatory } from './produce-purgatory';
 

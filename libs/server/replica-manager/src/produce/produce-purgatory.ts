@@ -1,8 +1,8 @@
 import type { ErrorName, Offset } from '@milena/model';
 import type { Clock, Timers } from '@milena/platform';
-import type { AckQueue, AckWaiter } from '../partition/ack-queue';
+import type { AckQueue, AckWaiter } from '../replica/ack-queue';
 import type { AppendOutcome } from './append-request';
-import { DeadlineWheel, NOT_WAITING, type Waiting } from '../deadline-wheel';
+import { DeadlineWheel, NOT_WAITING, type Waiting } from '../purgatory/deadline-wheel';
 import { failedOutcome } from './append-outcome';
 
 /** One entry of a produce request that is not yet acknowledged. */

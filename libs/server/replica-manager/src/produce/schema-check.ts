@@ -6,7 +6,7 @@ import {
   type RejectedBatch,
   type RejectedRecord,
 } from '@milena/record-batch';
-import type { ValidatedPart } from '../partition/topic-settings';
+import type { ValidatedPart } from '../replica/topic-settings';
 
 /** A broker's knowledge of the schema ids and GUIDs that are registered under each subject. */
 export interface SubjectIds {

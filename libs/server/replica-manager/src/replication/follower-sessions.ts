@@ -1,4 +1,4 @@
-import type { Purgatory } from '../purgatory';
+import type { Purgatory } from '../purgatory/purgatory';
 import type { Partition } from '../partition/partition';
 import type { FollowerSession } from './follower-session';
 

@@ -16,7 +16,7 @@ import {
 } from '@milena/platform';
 import type { ReplicaFetchResponse } from '@milena/replication';
 import type { ReplicationThrottles } from '../throttle/replication-throttles';
-import { FollowerFetchSpans } from '../tracing/follower-fetch-spans';
+import { FollowerFetchSpans } from './follower-fetch-spans';
 import type { FetchedPartition } from './fetched-partition';
 import { FetchedPartitions } from './fetched-partitions';
 

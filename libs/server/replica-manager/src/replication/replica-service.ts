@@ -13,10 +13,10 @@ import { epochEnd } from '../partition/epoch-end';
 import type { FollowerSessions } from './follower-sessions';
 import { FollowerSession, PARTITIONS_WITH_RECORDS_MAX } from './follower-session';
 import type { HostedPartitions } from '../partition/hosted-partitions';
-import type { DelayedOperation } from '../purgatory';
+import type { DelayedOperation } from '../purgatory/purgatory';
 import { ReadArena } from './read-arena';
 import type { ReplicationThrottles } from '../throttle/replication-throttles';
-import { LeaderFetchSpans } from '../tracing/leader-fetch-spans';
+import { LeaderFetchSpans } from './leader-fetch-spans';
 import type { TracedAppends } from '../tracing/traced-appends';
 
 const IDLE_RECHECK_MS_MAX = 2_000;

@@ -5,7 +5,7 @@ import { MetadataFollower } from '@milena/metadata-follower';
 import { randomUuid, type Offset, type Steps } from '@milena/model';
 import { snapshotTriggers } from '@milena/raft-driver';
 import { BrokerReplicas } from '../broker-replicas';
-import type { RemoteReads } from '../fetch/remote-reads';
+import type { RemoteReads } from '../tiering/remote-reads';
 import { cleanShutdownEpochOf } from '../log-dirs/clean-shutdown-epoch';
 import type { Partition } from '../partition/partition';
 import { observers, type PartitionObserver } from '../partition/partition-observer';

@@ -1,6 +1,6 @@
 import { REMOTE_STORAGE_FEATURE } from '@milena/metadata';
 import { failure, invariant, offset, success, type RemoteLogState } from '@milena/model';
-import type { RemoteReads } from '../fetch/remote-reads';
+import type { RemoteReads } from '../tiering/remote-reads';
 import type { Partition } from '../partition/partition';
 import type { RemoteLogs, RestartPoint } from '../tiering/remote-logs';
 import { ClusterFixture, TOPIC, type ClusterFixtureOptions } from './cluster-fixture';

@@ -4,7 +4,7 @@ import type { Counter, Platform } from '@milena/platform';
 import type { Partition } from '../partition/partition';
 import { ReplicaThrottle } from './replica-throttle';
 import { ReplicationQuota } from './replication-quota';
-import type { ThrottleSide } from './throttle-settings';
+import type { ThrottleSide } from '../replica/throttle-settings';
 
 const DEFAULT_RATE_KEY = 'replica.reassignment.max.bytes.per.second';
 

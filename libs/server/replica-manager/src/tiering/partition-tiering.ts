@@ -11,8 +11,8 @@ import {
   type TimestampMs,
 } from '@milena/model';
 import { DiskError } from '@milena/platform';
-import type { LocalReplica, ReplicaOwner } from '../partition/local-replica';
-import { onDisk } from '../partition/on-disk';
+import type { LocalReplica, ReplicaOwner } from '../replica/local-replica';
+import { onDisk } from '../replica/on-disk';
 import { producersWithLostMarker } from './lost-markers';
 import { RemoteRecovery, type RecoveryOwner, type RemoteRecoveryStatus } from './remote-recovery';
 

@@ -14,7 +14,7 @@ import {
 } from '@milena/model';
 import { DiskError, type Timer } from '@milena/platform';
 import type { EpochEntry } from '@milena/replication';
-import type { LocalReplica, ReplicaOwner } from '../partition/local-replica';
+import type { LocalReplica, ReplicaOwner } from '../replica/local-replica';
 import { encodeLostMarkers, producersWithLostMarker, type RemoteTransactions } from './lost-markers';
 import { LOST_DOWNLOADS, type RemoteLogs, type RestartPoint } from './remote-logs';
 

@@ -1,6 +1,6 @@
 import { createVirtualTime } from '@milena/platform/testing';
 import { Purgatory } from './purgatory';
-import type { Partition } from './partition/partition';
+import type { Partition } from '../partition/partition';
 
 function setUp(max = 10) {
   const time = createVirtualTime();

@@ -9,10 +9,10 @@ import {
   type Result,
 } from '@milena/model';
 import type { Clock, Timers } from '@milena/platform';
-import { Purgatory } from '../purgatory';
-import type { HostedPartitions } from './hosted-partitions';
-import type { Partition } from './partition';
-import type { LeaderDeletion } from './record-deletion';
+import { Purgatory } from './purgatory';
+import type { HostedPartitions } from '../partition/hosted-partitions';
+import type { Partition } from '../partition/partition';
+import type { LeaderDeletion } from '../partition/record-deletion';
 
 /** Maximum number of waiting deletions. A further one times out at once, and its client retries. */
 const WAITING_MAX = 100_000;

@@ -1,9 +1,9 @@
 import { incomingTrace, longPollStartMs, type Tracer } from '@milena/platform';
 import type { ReplicaFetchResponse, TracedBatch } from '@milena/replication';
-import type { FetchedPartitions } from '../replication/fetched-partitions';
-import { partitionAttributes } from './partition-attributes';
+import type { FetchedPartitions } from './fetched-partitions';
+import { partitionAttributes } from '../tracing/partition-attributes';
 import { replicaFetchSpan } from './replica-fetch-span';
-import { TRACED_REQUESTS_MAX } from './traced-appends';
+import { TRACED_REQUESTS_MAX } from '../tracing/traced-appends';
 
 /** Readings of `Tracer.nowMs` for one fetch: request sent, response received, records appended. */
 interface FetchTimes {

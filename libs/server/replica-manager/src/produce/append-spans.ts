@@ -1,9 +1,9 @@
 import type { Tracer } from '@milena/platform';
-import type { AppendOutcome, AppendRequest } from '../produce/append-request';
-import type { PendingAppend } from '../produce/pending-append';
-import type { AckWait } from '../produce/produce-purgatory';
-import { partitionAttributes } from './partition-attributes';
-import type { TracedAppends } from './traced-appends';
+import type { AppendOutcome, AppendRequest } from './append-request';
+import type { PendingAppend } from './pending-append';
+import type { AckWait } from './produce-purgatory';
+import { partitionAttributes } from '../tracing/partition-attributes';
+import type { TracedAppends } from '../tracing/traced-appends';
 
 /** A trace shows the offsets and the replication of at most this many partitions of a produce request. */
 const PARTITIONS_MAX = 10;

@@ -10,8 +10,8 @@ import { isReadOnlyMirror, isTieredTopic, type MetadataImage } from '@milena/met
 import type { RecordPart } from '@milena/model';
 import { STORED_RECORDS_BYTES_MAX, type Compression } from '@milena/record-batch';
 import { ALL_EPOCHS_MIRRORED } from '@milena/replication';
-import { throttleSettings, type ThrottleSettings } from '../throttle/throttle-settings';
-import { tieringSettings, type TieringSettings } from '../tiering/tiering-settings';
+import { throttleSettings, type ThrottleSettings } from './throttle-settings';
+import { tieringSettings, type TieringSettings } from './tiering-settings';
 
 /** Lowest built-in limit on the decompressed size of a batch. */
 const RECORDS_BYTES_MIN = 64 * 1024 * 1024;

@@ -1,6 +1,6 @@
 import type { Clock, Timers } from '@milena/platform';
 import { DeadlineWheel, NOT_WAITING, type Waiting } from './deadline-wheel';
-import type { Partition } from './partition/partition';
+import type { Partition } from '../partition/partition';
 
 /** A request that waits in a purgatory, such as a long-polling fetch. */
 export interface DelayedOperation {

@@ -1,11 +1,11 @@
 import type { PartitionLog } from '@milena/log-store';
 import { InvariantViolation, success, type Result } from '@milena/model';
 import { DiskError, type Logger } from '@milena/platform';
-import type { BrokerDirectories } from './broker-directories';
-import type { BrokerDirectory } from './broker-directory';
-import { Throttler, type ThrottlerOptions } from './throttler';
+import type { BrokerDirectories } from '../log-dirs/broker-directories';
+import type { BrokerDirectory } from '../log-dirs/broker-directory';
+import { Throttler, type ThrottlerOptions } from '../log-dirs/throttler';
 import type { HostedPartitions } from '../partition/hosted-partitions';
-import { onDisk } from '../partition/on-disk';
+import { onDisk } from '../replica/on-disk';
 import type { Partition } from '../partition/partition';
 import { completeCopy, copySlice } from './copy-log';
 

@@ -1,7 +1,7 @@
 import { incomingTrace, type Tracer } from '@milena/platform';
 import type { ReplicaFetchRequest, ReplicaFetchResult, TracedBatch } from '@milena/replication';
 import { replicaFetchSpan } from './replica-fetch-span';
-import { TRACED_REQUESTS_MAX, type TracedAppends } from './traced-appends';
+import { TRACED_REQUESTS_MAX, type TracedAppends } from '../tracing/traced-appends';
 
 /** The times of a server span that is not recorded yet. */
 interface Served {

@@ -2,7 +2,7 @@ import type { MetadataImage } from '@milena/metadata';
 import { compareTopicPartitions, type ErrorName, type TopicPartition } from '@milena/model';
 import type { DiskSpace } from '@milena/platform';
 import type { HostedPartitions } from '../partition/hosted-partitions';
-import type { BrokerDirectories } from './broker-directories';
+import type { BrokerDirectories } from '../log-dirs/broker-directories';
 import type { ReplicaMoves } from './replica-moves';
 
 /** A log directory as reported by DescribeLogDirs. */

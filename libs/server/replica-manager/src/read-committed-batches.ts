@@ -1,7 +1,7 @@
 import { failure, NO_EPOCH, topicPartitionName, type Result } from '@milena/model';
-import type { ReplicaManager } from '../replica-manager';
-import type { FetchEntry, FetchOutcome } from './fetch-request';
-import { loadRecords } from './load-records';
+import type { ReplicaManager } from './replica-manager';
+import type { FetchEntry, FetchOutcome } from './fetch/fetch-request';
+import { loadRecords } from './fetch/load-records';
 
 /** Reads the batches below the high watermark of a partition that this broker leads. It does not wait for records. */
 export function readCommittedBatches(
