@@ -111,9 +111,8 @@ export const BROKER_BUGS: PatchedBug[] = [
     patches: [
       {
         file: 'partition.ts',
-        after: "this.#stopLeading('NOT_LEADER_OR_FOLLOWER');",
-        find: 'this.#options.events.onRoleChanged(this);',
-        insert: 'if (!this.asFollower.truncateTo(this.highWatermark).ok) return;',
+        find: 'return events.onRoleChanged();',
+        insert: "if (this.role === 'follower' && !this.asFollower.truncateTo(this.highWatermark).ok) return;",
       },
     ],
   },

@@ -84,9 +84,9 @@ export const TIERED_STORAGE_BUGS = [
     replace: 'false',
   }),
   tiering('an empty leader ignores the remote log', {
-    file: 'replica-manager/src/tiering/partition-tiering.ts',
-    find: 'this.agreesWithRemoteLog && producersWithLostMarker(this.replica.log, remoteLog).length === 0',
-    replace: 'producersWithLostMarker(this.replica.log, remoteLog).length === 0',
+    file: 'replica-role.ts',
+    find: 'remoteLog.isContinued && !remoteLog.hasLostMarkers',
+    replace: '!remoteLog.hasLostMarkers',
   }),
   tiering('KAFKA-15241 a log that reaches the remote end agrees with the remote log', {
     file: 'log-tiering.ts',

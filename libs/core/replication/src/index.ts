@@ -26,3 +26,6 @@ export {
   type ProducerVerdict,
 } from './producer-state';
 export type { FollowerFetch } from './replica-progress';
+export type { CurrentLeader } from './current-leader';
+export type { DiskOperation, ReplicaEffect, ReplicaEvent, ReplicaFacts } from './replica-events';
+export { initialReplicaState, nextReplicaState, type ReplicaRole, type ReplicaState } from './replica-role';

@@ -13,5 +13,5 @@ export interface ScrubberContext {
 /** Whether a replica is still hosted, and its log directory is online. */
 export function isOnline({ replicas }: Pick<ScrubberContext, 'replicas'>, partition: Partition): boolean {
   const hosted = replicas.hosted.byId(partition.topicId, partition.topicPartition.partition);
-  return hosted === partition && partition.role.kind !== 'offline';
+  return hosted === partition && partition.role !== 'offline';
 }

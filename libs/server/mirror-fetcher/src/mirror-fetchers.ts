@@ -81,7 +81,7 @@ export class MirrorFetchers {
   /** Handles VerifyMirrorPartition. */
   async verify(request: VerifyRequest): Promise<Result<VerifyResponse>> {
     const partition = this.options.partition(request.topicId, request.partition);
-    if (partition?.role.kind !== 'leader' || this.#image?.topicById(request.topicId) === undefined)
+    if (partition?.role !== 'leader' || this.#image?.topicById(request.topicId) === undefined)
       return failure('NOT_LEADER_OR_FOLLOWER', 'The broker does not lead the partition.');
     const topic = this.#image.mirrorTopic(request.topicId);
     const link = topic && this.#links.get(topic.linkId);

@@ -5,11 +5,12 @@ import { storeGeneration, type MetadataDelta, type MetadataImage } from '@milena
 import { failure, success, type RemoteLogState, type Result, type TopicPartition, type Uuid } from '@milena/model';
 import { RateLimitedWarning, Waiters, type ObjectStore, type Platform, type Timer } from '@milena/platform';
 import { hasSegments, retryingStore } from '@milena/remote-log';
-import type { BrokerReplicas, Partition, PartitionObserver, RemoteLogs, RestartPoint } from '@milena/replica-manager';
+import type { BrokerReplicas, PartitionObserver, RemoteLogs, RestartPoint, TieredPartition } from '@milena/replica-manager';
 import { DeletedTopics } from './garbage/deleted-topics';
 import { ObjectDeleter } from './garbage/object-deleter';
 import { UnknownPartitions } from './garbage/unknown-partitions';
 import type { BrokerContext } from './leader/leader-context';
+import type { RemoteLogLeader } from './leader/remote-log-leader';
 import { RemoteLogLeaders } from './leader/remote-log-leaders';
 import { registerRemoteLogGauges } from './metrics/remote-log-gauges';
 import { RemoteTraffic } from './metrics/remote-traffic';
@@ -51,7 +52,7 @@ export interface RemoteLogManagerOptions {
 }
 
 /** Tiered storage on one broker, except for reads: uploads, remote retention and garbage collection (decision 86). */
-export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus {
+export class RemoteLogManager implements RemoteLogs, RemoteLogStatus {
   /** The store, with metrics and a status. All other users on this broker should call it through this object. */
   readonly store: ObservedStore;
   /** Whether this broker may write to the store and delete from it. */
@@ -206,18 +207,23 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
     return success(expired);
   }
 
-  onDue(partition: Partition): void {
-    this.#leaders.changed(partition);
+  onDue({ topicId, topicPartition }: TieredPartition): void {
+    const partition = this.options.hosted().byId(topicId, topicPartition.partition);
+    if (partition !== undefined) this.#leaders.changed(partition);
   }
 
   /** Reports that a read has found an object missing or corrupt. If that is the manifest, its leader writes it again. */
   objectLost(topicId: Uuid, index: number): void {
+    this.#leaderOf(topicId, index)?.suspectManifest();
+  }
+
+  #leaderOf(topicId: Uuid, index: number): RemoteLogLeader | undefined {
     const partition = this.options.hosted().byId(topicId, index);
-    if (partition !== undefined) this.#leaders.of(partition)?.suspectManifest();
+    return partition && this.#leaders.of(partition);
   }
 
   restartPoint(
-    { topicId, topicPartition }: Partition,
+    { topicId, topicPartition }: TieredPartition,
     state: RemoteLogState,
     from: number,
   ): Promise<Result<RestartPoint>> {
@@ -234,13 +240,13 @@ export class RemoteLogManager implements RemoteLogs<Partition>, RemoteLogStatus 
     });
   }
 
-  hasSegments(hosted: Partition, state: RemoteLogState, range: { from: number; to: number }): Promise<boolean> {
-    const partition = { topicId: hosted.topicId, partition: hosted.topicPartition.partition };
+  hasSegments({ topicId, topicPartition }: TieredPartition, state: RemoteLogState, range: { from: number; to: number }): Promise<boolean> {
+    const partition = { topicId, partition: topicPartition.partition };
     return new Promise((resolve) => {
       this.#restarts.add(async () => {
         const found = await hasSegments({ store: this.store, partition, signal: this.#abort.signal }, state, range);
         // A sweep names the missing objects in the health report.
-        if (found.ok && !found.value) this.#leaders.of(hosted)?.suspectGarbage();
+        if (found.ok && !found.value) this.#leaderOf(topicId, partition.partition)?.suspectGarbage();
         resolve(found.ok && found.value);
       });
     });

@@ -10,7 +10,7 @@ import {
   type MetadataImage,
 } from '@milena/metadata';
 import { reservedTopicError } from '@milena/mirror';
-import type { Result, Steps } from '@milena/model';
+import type { Offset, Result, Steps } from '@milena/model';
 import type { Connector, Platform, ServiceHost } from '@milena/platform';
 import { registerCleanerMetrics } from './compaction/cleaner-metrics';
 import { LogCleaner } from './compaction/log-cleaner';
@@ -87,12 +87,13 @@ export interface ReplicaManagerOptions {
   /** Consulted only for the topics that validate schema ids. */
   readonly subjectIds: SubjectIds;
   /** Undefined on a broker without tiered storage. */
-  readonly remoteLogs: RemoteLogs<Partition> | undefined;
+  readonly remoteLogs: RemoteLogs | undefined;
   /** Undefined on a broker without tiered storage. */
   readonly remoteReads: RemoteReads | undefined;
   /** Notified of role changes, high watermark changes and removals of the replicas. */
   readonly observer: PartitionObserver;
-  readonly onCorruption: PartitionEvents<Partition>['onCorruption'];
+  /** Called when a read of a log has found a corrupt batch at offset `at`. */
+  readonly onCorruption: (partition: Partition, at: Offset) => void;
   readonly onDirectoryFailed: (directory: BrokerDirectory, error: unknown) => void;
 }
 
@@ -410,47 +411,47 @@ export class BrokerReplicas implements ReplicaManager {
         clock,
         timers,
         logger,
-        events: this.#events(),
+        eventsOf: (partition) => this.#eventsOf(partition),
       },
       logger,
+      onRemoved: (partition) => this.options.observer.removed(partition),
       onDirectoryFailed,
     });
   }
 
-  #events(): PartitionEvents<Partition> {
+  #eventsOf(partition: Partition): PartitionEvents {
     const { observer, platform } = this.options;
     const { logger } = platform;
     return {
-      onAppended: (partition, bytes) => this.#followers.grew(partition, bytes),
-      onReadable: (partition, isolation, bytes) => this.#consumerFetches[isolation].grew(partition, bytes),
-      onRoleChanged: (partition) => {
+      onAppended: (bytes) => this.#followers.grew(partition, bytes),
+      onReadable: (isolation, bytes) => this.#consumerFetches[isolation].grew(partition, bytes),
+      onRoleChanged: () => {
         for (const waiting of [...Object.values(this.#consumerFetches), this.#followers]) waiting.changed(partition);
         this.#pendingDeletions.changed(partition);
         this.unreplicatedWrites.roleChanged(partition);
         this.mirrors.roleChanged(partition);
         observer.roleChanged(partition);
       },
-      onCommitted: (partition) => {
+      onCommitted: () => {
         // This costs each batch another replica fetch, which is worth it only if consumers read from followers.
-        if (this.#isRackAware && partition.role.kind === 'leader') this.#followers.changed(partition);
+        if (this.#isRackAware && partition.role === 'leader') this.#followers.changed(partition);
         observer.committed(partition);
       },
-      onRecordsDeleted: (partition) => this.#followers.changed(partition),
-      onFinalLocalStartChanged: (partition) => this.#fetchers.positionChanged(partition),
-      onFollowerDeletedRecords: (partition) => this.#pendingDeletions.changed(partition),
-      onRemoved: (partition) => observer.removed(partition),
-      onProposal: (partition, proposal) => {
+      onRecordsDeleted: () => this.#followers.changed(partition),
+      onFinalLocalStartChanged: () => this.#fetchers.positionChanged(partition),
+      onFollowerDeletedRecords: () => this.#pendingDeletions.changed(partition),
+      onProposal: (proposal) => {
         const isr = proposal.newIsr.map(({ brokerId }) => brokerId);
         this.#isrChangeCounters[proposal.kind].add(1);
         logger.info('proposing ISR change', { ...partition.topicPartition, kind: proposal.kind, isr });
         this.#sender.enqueue(partition, proposal);
       },
-      onDiscarding: ({ topicPartition, log }, purgeOffset) => {
-        const facts = { ...topicPartition, logEndOffset: log.logEndOffset, purgeOffset };
+      onDiscarding: (purgeOffset) => {
+        const facts = { ...partition.topicPartition, logEndOffset: partition.log.logEndOffset, purgeOffset };
         logger.warn('discarding log that may lack tombstones or transaction markers; copying it again', facts);
       },
-      onCorruption: this.options.onCorruption,
-      onFailed: (partition, error) => {
+      onCorruption: (at) => this.options.onCorruption(partition, at),
+      onFailed: (error) => {
         logger.error('partition is offline after a storage error; failing its whole log directory', {
           ...partition.topicPartition,
           error,

@@ -8,7 +8,7 @@ export type { DescribedReplica, DirectoryState, LogDirectories } from './placeme
 export { Throttler } from './log-dirs/throttler';
 export type { MirrorBlocker, MirrorLeader } from './mirror/mirror-leader';
 export type { MirrorLeaders } from './mirror/mirror-leaders';
-export type { CurrentLeader } from './replica/current-leader';
+export type { CurrentLeader } from '@milena/replication';
 export type { Isolation } from './replica/isolation';
 export type {
   EpochEndResult,
@@ -32,4 +32,4 @@ export { loadRecords } from './fetch/load-records';
 export { readCommittedBatches } from './read-committed-batches';
 export type { AbandonedReplicas } from './partition-assignment';
 export type { UploadBlocker } from './tiering/partition-tiering';
-export { LOST_DOWNLOADS, type RemoteLogs, type RestartPoint } from './tiering/remote-logs';
+export { LOST_DOWNLOADS, type RemoteLogs, type RestartPoint, type TieredPartition } from './tiering/remote-logs';

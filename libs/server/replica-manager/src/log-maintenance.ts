@@ -76,7 +76,7 @@ export class LogMaintenance {
     const now = clock.wallMs();
     for (const partition of hosted.all()) {
       const { log, topicPartition, role } = partition;
-      if (role.kind === 'offline') continue;
+      if (role === 'offline') continue;
       try {
         const segments = partition.deleteOldSegments(now);
         if (segments > 0)
@@ -115,7 +115,7 @@ export class LogMaintenance {
       const { settings, log, role } = partition;
       if (settings.flushMs === Number.MAX_SAFE_INTEGER) continue;
       nextMs = FLUSH_SWEEP_MS.needed;
-      if (log.recoveryPoint >= log.logEndOffset || role.kind === 'offline') {
+      if (log.recoveryPoint >= log.logEndOffset || role === 'offline') {
         this.#unsyncedSinceMs.delete(partition);
         continue;
       }

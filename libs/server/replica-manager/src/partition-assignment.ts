@@ -16,8 +16,7 @@ import type { BrokerDirectory } from './log-dirs/broker-directory';
 import type { AssignmentsManager } from './placement/assignments-manager';
 import type { HostedPartitions } from './partition/hosted-partitions';
 import { onDisk } from './replica/on-disk';
-import { Partition } from './partition/partition';
-import type { PartitionOptions } from './replica/partition-options';
+import { Partition, type PartitionOptions } from './partition/partition';
 import type { ReplicaFetchers } from './replication/replica-fetchers';
 import type { TopicSettings } from './replica/topic-settings';
 
@@ -57,7 +56,7 @@ export interface PartitionAssignmentOptions {
   readonly settingsOf: (image: MetadataImage, topic: string) => TopicSettings;
   /** Options that are the same for all partitions of this broker. */
   readonly partitionOptions: Pick<
-    PartitionOptions<Partition>,
+    PartitionOptions,
     | 'nodeId'
     | 'lagTimeMaxMs'
     | 'isEligible'
@@ -69,9 +68,11 @@ export interface PartitionAssignmentOptions {
     | 'clock'
     | 'timers'
     | 'logger'
-    | 'events'
+    | 'eventsOf'
   >;
   readonly logger: Logger;
+  /** Called when this broker no longer has a replica of the partition. */
+  readonly onRemoved: (partition: Partition) => void;
   readonly onDirectoryFailed: (directory: BrokerDirectory, error: unknown) => void;
 }
 
@@ -215,7 +216,7 @@ export class PartitionAssignment {
     const { logger } = this.options;
     const changed = this.#leaderChanges;
     if (changed.length > LOGGED_ONE_BY_ONE_MAX) {
-      const led = changed.filter(({ role }) => role.kind === 'leader').length;
+      const led = changed.filter(({ role }) => role === 'leader').length;
       const topics = new Set(changed.map(({ topicPartition }) => topicPartition.topic)).size;
       logger.info('leaders of many partitions changed', { partitions: changed.length, topics, led });
       return;
@@ -224,7 +225,7 @@ export class PartitionAssignment {
       const { leaderId, leaderEpoch } = leader;
       logger.info('partition leader changed', {
         ...topicPartition,
-        role: role.kind,
+        role,
         leader: leaderId,
         leaderEpoch,
       });
@@ -350,7 +351,7 @@ export class PartitionAssignment {
     this.options.hosted.remove(partition);
     this.options.fetchers.remove(partition);
     partition.close('UNKNOWN_TOPIC_OR_PARTITION');
-    this.options.partitionOptions.events.onRemoved(partition);
+    this.options.onRemoved(partition);
     this.#removed.push(partition);
   }
 
@@ -428,9 +429,6 @@ export class PartitionAssignment {
       for (const partition of hosted.ofTopic(topic.id)) {
         partition.reconfigure((settings ??= settingsOf(image, name)));
         applyRemoteLog(partition, image);
-        // The change may allow an unclean election that the replica has won already.
-        const state = partition.role.kind === 'incomplete' && topic.partition(partition.topicPartition.partition);
-        if (state) this.#applyState(partition, state, image);
       }
     }
   }

@@ -155,7 +155,7 @@ export class GarbageCollector {
 
   #held(): HeldRecords {
     const { log, tiering, role } = this.context.partition;
-    const isLeader = role.kind === 'leader';
+    const isLeader = role === 'leader';
     return {
       logStartOffset: isLeader ? log.logStartOffset : 0,
       isComplete: isLeader && !tiering.hasGap && log.integrity.corruptRanges().length === 0,

@@ -266,7 +266,7 @@ export class RemoteLogLeader {
 
   /** A log that does not continue the remote log can explain no object. */
   get #isSweepDue(): boolean {
-    return this.#garbage.isSweepDue && this.partition.role.kind === 'leader' && !this.#running.commit;
+    return this.#garbage.isSweepDue && this.partition.role === 'leader' && !this.#running.commit;
   }
 
   /** An upload drops the expired segments too, and a cleanup must not wait for its turn behind one. */
@@ -320,7 +320,7 @@ export class RemoteLogLeader {
     const state = tiering.committed;
     if (state === undefined) return undefined;
     // The offsets and the size of a log that does not continue the remote log say nothing about it.
-    const retained = hasRemoteRecords(state) && role.kind === 'leader' ? this.#stateAfterRetention(state) : undefined;
+    const retained = hasRemoteRecords(state) && role === 'leader' ? this.#stateAfterRetention(state) : undefined;
     if (retained !== undefined) return retained;
     return state.version < this.#garbage.undecidedVersion ? { ...state, version: state.version + 1 } : undefined;
   }

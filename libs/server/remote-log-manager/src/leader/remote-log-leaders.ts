@@ -42,12 +42,12 @@ export class RemoteLogLeaders {
   /** Ends or begins the leadership of a partition at once, and looks for its work later, outside the caller's operation. */
   changed(partition: Partition): void {
     const { role, settings, tiering, leader } = partition;
-    const isLeader = !this.#isClosed && (role.kind === 'leader' || role.kind === 'restarting');
+    const isLeader = !this.#isClosed && (role === 'leader' || role === 'restarting');
     const isWanted = isLeader && (settings.tiering !== undefined || tiering.committed !== undefined);
     const known = this.#leaders.get(partition);
     if (known !== undefined && (!isWanted || known.leaderEpoch !== leader.leaderEpoch)) this.removed(partition);
     if (!isWanted) return;
-    if (role.kind === 'leader' && tiering.remoteLog !== undefined && tiering.hasGap) void this.#resignOnce(partition);
+    if (role === 'leader' && tiering.remoteLog !== undefined && tiering.hasGap) void this.#resignOnce(partition);
     if (!this.#leaders.has(partition))
       this.#leaders.set(partition, new RemoteLogLeader(this.context, partition, this.#queues));
     this.#due.add(partition);

@@ -114,7 +114,7 @@ export class RemoteLogWriter {
     if (!previous.ok) return failed(remoteFailure(previous.error));
     const expired = manifests.expired(state);
     // Only the start of a log that continues the remote log may be committed.
-    const logStartOffset = partition.role.kind === 'leader' ? partition.log.logStartOffset : state.startOffset;
+    const logStartOffset = partition.role === 'leader' ? partition.log.logStartOffset : state.startOffset;
     const startOffset = maxOffset(state.startOffset, logStartOffset);
     const hasGap = added !== undefined && added.baseOffset > maxOffset(state.endOffset, startOffset);
     if (startOffset >= (added ?? state).endOffset || hasGap || ownership.isDisowned)

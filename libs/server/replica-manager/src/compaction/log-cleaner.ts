@@ -98,7 +98,7 @@ export class LogCleaner {
     const now = clock.wallMs();
     return [...hosted.all()].flatMap((partition) => {
       const { settings, role, log } = partition;
-      const isServed = role.kind === 'leader' || role.kind === 'follower';
+      const isServed = role === 'leader' || role === 'follower';
       if (!settings.isCompacted || settings.compaction.isSuspended || !isServed || log.failure !== undefined) return [];
       if (this.#uncleanable.has(partition) || log.integrity.corruptRanges().length > 0) return [];
       // The remote log is not compacted. A replica that reads old values there would need the tombstones that follow.

@@ -1,7 +1,7 @@
 import type { LazyBytes } from '@milena/bytes';
 import type { RemoteMiss } from '@milena/log-store';
 import type { ErrorName, Offset, TopicPartition, Uuid } from '@milena/model';
-import type { CurrentLeader } from '../replica/current-leader';
+import type { CurrentLeader } from '@milena/replication';
 import type { Isolation } from '../replica/isolation';
 
 /** One partition of a consumer's fetch request. */

@@ -42,7 +42,7 @@ export class MirrorLeaders {
     if (former?.isCurrent === true) return;
     this.#leaders.delete(partition);
     if (former !== undefined) for (const listener of this.#listeners) listener.ended(former);
-    if (partition.role.kind !== 'leader' || !partition.settings.isReadOnlyMirror) return;
+    if (partition.role !== 'leader' || !partition.settings.isReadOnlyMirror) return;
     const leader = new MirrorLeader(partition);
     this.#leaders.set(partition, leader);
     for (const listener of this.#listeners) listener.began(leader);

@@ -8,7 +8,7 @@ import type { Partition } from './partition';
  * without epochs ends every epoch at its end.
  */
 export function epochHistory({ log, settings, role }: Partition): Pick<PartitionLog, keyof EpochHistory> {
-  if (!settings.isReadOnlyMirror || role.kind !== 'leader') return log;
+  if (!settings.isReadOnlyMirror || role !== 'leader') return log;
   const { logStartOffset, logEndOffset, latestEpoch } = log;
   const endOffsetForEpoch = (epoch: number) =>
     epoch > latestEpoch

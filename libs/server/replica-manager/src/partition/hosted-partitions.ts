@@ -1,6 +1,6 @@
 import { topicPartitionName, type ErrorName, type TopicPartition, type Uuid } from '@milena/model';
 import type { MetadataImage } from '@milena/metadata';
-import type { CurrentLeader } from '../replica/current-leader';
+import type { CurrentLeader } from '@milena/replication';
 import type { Partition } from './partition';
 
 /** The result of a partition lookup: the hosted partition, or the error to return to the client. */

@@ -1,5 +1,5 @@
 import type { ErrorName, TopicPartition, Uuid } from '@milena/model';
-import type { CurrentLeader } from '../replica/current-leader';
+import type { CurrentLeader } from '@milena/replication';
 import type { Isolation } from '../replica/isolation';
 
 /** The offset to look up: a timestamp in milliseconds, or one of Kafka's special timestamps, in the order -1 to -6. */

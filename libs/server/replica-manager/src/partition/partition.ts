@@ -16,41 +16,77 @@ import {
 import type { PartitionLog } from '@milena/log-store';
 import type { MirrorPartition, PartitionState } from '@milena/metadata';
 import { DiskError } from '@milena/platform';
-import { ALL_EPOCHS_MIRRORED, type LeaderState } from '@milena/replication';
+import {
+  nextReplicaState,
+  type CurrentLeader,
+  type DiskOperation,
+  type LeaderState,
+  type ReplicaEffect,
+  type ReplicaEvent,
+  type ReplicaFacts,
+  type ReplicaRole,
+} from '@milena/replication';
 import type { BrokerDirectory } from '../log-dirs/broker-directory';
-import { PartitionTiering } from '../tiering/partition-tiering';
-import type { CurrentLeader } from '../replica/current-leader';
 import type { Isolation } from '../replica/isolation';
 import { LocalReplica } from '../replica/local-replica';
+import type { PartitionEvents } from '../replica/partition-events';
 import { PartitionFollower } from '../replica/partition-follower';
 import { PartitionLeader } from '../replica/partition-leader';
-import type { PartitionOptions } from '../replica/partition-options';
-import type { PartitionRole } from '../replica/partition-role';
+import type { ReplicaOptions } from '../replica/replica-options';
 import type { TopicSettings } from '../replica/topic-settings';
+import { PartitionTiering } from '../tiering/partition-tiering';
+import type { RemoteLogs } from '../tiering/remote-logs';
 
-/** A partition with a replica on this broker: its log, and the changes between its leader and follower role. */
+export interface PartitionOptions extends ReplicaOptions {
+  /** Undefined on a broker without tiered storage. */
+  readonly remoteLogs: RemoteLogs | undefined;
+  readonly eventsOf: (partition: Partition) => PartitionEvents;
+}
+
+/** A partition with a replica on this broker. `nextReplicaState` decides its role, and this class executes the effects. */
 export class Partition {
   readonly topicPartition: TopicPartition;
   readonly topicId: Uuid;
-  readonly asLeader: PartitionLeader<Partition>;
-  readonly asFollower: PartitionFollower<Partition>;
-  readonly tiering: PartitionTiering<Partition>;
-  readonly #options: PartitionOptions<Partition>;
-  readonly #replica: LocalReplica<Partition>;
-  #assignment: Pick<PartitionState, 'isr' | 'addingReplicas'> = { isr: [], addingReplicas: [] };
-  /** The state in which this broker was elected, while its role is `restarting`. */
-  #election: PartitionState | undefined;
+  readonly asLeader: PartitionLeader;
+  readonly asFollower: PartitionFollower;
+  readonly tiering: PartitionTiering;
+  readonly #replica: LocalReplica;
+  /** The event whose effects are being executed, and the events that those effects have caused. */
+  readonly #queue: ReplicaEvent[] = [];
 
-  constructor(options: PartitionOptions<Partition>) {
-    this.#options = options;
+  constructor(options: PartitionOptions) {
     this.topicPartition = options.topicPartition;
     this.topicId = options.topicId;
-    this.#replica = new LocalReplica<Partition>(this, options);
+    this.#replica = new LocalReplica(options, {
+      ...this.#withTiering(options.eventsOf(this)),
+      onSynced: () => this.asLeader.acknowledgedEndMoved(),
+      onDiskError: (error) => this.diskFailed(error),
+    });
     this.asLeader = new PartitionLeader(this.#replica);
     this.asFollower = new PartitionFollower(this.#replica);
-    this.tiering = new PartitionTiering(this.#replica, (markers) => this.#leadAfterRestart(markers));
+    this.tiering = new PartitionTiering(this.#replica, options.remoteLogs, (markers) => this.#leadAfterRestart(markers));
     // Records that a previous incarnation left unsynced must not be acknowledged by the first fetch either.
     this.#replica.acknowledged.appended();
+  }
+
+  /** Subscribes tiering to the events after which a leader may have something to upload or to commit. */
+  #withTiering(events: PartitionEvents): PartitionEvents {
+    return {
+      ...events,
+      onCommitted: () => {
+        events.onCommitted();
+        this.tiering.stableOffsetAdvanced();
+      },
+      onRecordsDeleted: () => {
+        events.onRecordsDeleted();
+        this.tiering.reportDue();
+      },
+      // The remote log must record what a follower has, before a reassignment can remove that follower.
+      onFollowerDeletedRecords: () => {
+        events.onFollowerDeletedRecords();
+        this.tiering.reportDue();
+      },
+    };
   }
 
   /** The log directory that holds the partition's log. */
@@ -80,7 +116,7 @@ export class Partition {
     this.tiering.apply();
   }
 
-  get role(): PartitionRole {
+  get role(): ReplicaRole {
     return this.#replica.role;
   }
 
@@ -96,12 +132,12 @@ export class Partition {
 
   /** The ISR and the replicas that a reassignment is adding, according to the latest metadata. */
   get assignment(): Pick<PartitionState, 'isr' | 'addingReplicas'> {
-    return this.#assignment;
+    return this.#replica.state.partition;
   }
 
   /** Whether this replica is a follower that is in the ISR according to the latest metadata. */
   get isInSyncFollower(): boolean {
-    return this.role.kind === 'follower' && this.#assignment.isr.includes(this.#options.nodeId);
+    return this.role === 'follower' && this.assignment.isr.includes(this.#replica.options.nodeId);
   }
 
   get settings(): TopicSettings {
@@ -136,156 +172,35 @@ export class Partition {
 
   /** Returns an error if this broker cannot serve as leader in `currentLeaderEpoch`. NO_EPOCH skips the epoch check. */
   leaderError(currentLeaderEpoch: number): ErrorName | undefined {
-    if (this.role.kind !== 'leader' && this.role.kind !== 'follower') return 'KAFKA_STORAGE_ERROR';
+    if (this.role !== 'leader' && this.role !== 'follower') return 'KAFKA_STORAGE_ERROR';
     if (currentLeaderEpoch !== NO_EPOCH) {
       if (currentLeaderEpoch < this.leader.leaderEpoch) return 'FENCED_LEADER_EPOCH';
       if (currentLeaderEpoch > this.leader.leaderEpoch) return 'UNKNOWN_LEADER_EPOCH';
     }
-    return this.role.kind === 'leader' ? undefined : 'NOT_LEADER_OR_FOLLOWER';
+    return this.role === 'leader' ? undefined : 'NOT_LEADER_OR_FOLLOWER';
   }
 
   /**
    * Applies the partition's state from the metadata log, becoming leader or follower. This broker must be a replica.
    * `mirror` is the partition's mirror state, if it has one.
    */
-  applyState(state: PartitionState, mirror: MirrorPartition | undefined): void {
-    if (this.role.kind === 'offline' || state.leaderEpoch < this.leader.leaderEpoch) return;
-    if (!this.#markMirrored(state)) return;
-    const isSameEpoch = state.leaderEpoch === this.leader.leaderEpoch;
-    this.#replica.leader = { leaderId: state.leader, leaderEpoch: state.leaderEpoch };
-    this.#assignment = { isr: state.isr, addingReplicas: state.addingReplicas };
-    this.asFollower.leaderIs(state.leader);
-    if (!isSameEpoch) this.#replica.newProducers.epochBegan(state, this.log.logEndOffset);
-    if (this.settings.isReadOnlyMirror) this.#replica.newProducers.clear();
-    if (isSameEpoch && this.role.kind === 'leader') {
-      this.asLeader.update(state);
-    } else if (state.leader === this.#options.nodeId) {
-      if (!this.#giveUpMissingRecords(state)) return;
-      const beginsEpoch = !isSameEpoch || this.role.kind === 'incomplete';
-      if (beginsEpoch && mirror !== undefined && !this.#followSource(mirror, state)) return;
-      this.#makeLeader(state);
-    } else if (!isSameEpoch) {
-      this.#stopLeading('NOT_LEADER_OR_FOLLOWER');
-      this.#options.events.onRoleChanged(this);
-    }
-  }
-
-  /**
-   * Lets a replica lead without its missing records if its topic allows unclean elections, and it has won one. It is then
-   * the whole ISR, so no other replica would ever take over. Returns false if the partition has gone offline.
-   */
-  #giveUpMissingRecords({ leaderRecoveryState }: PartitionState): boolean {
-    const { missingRecords } = this.#replica;
-    const isAllowed = this.settings.allowsUncleanElection && leaderRecoveryState === 'RECOVERING';
-    if (missingRecords === undefined || !isAllowed) return true;
-    this.#options.logger.warn('leading without the missing records, because unclean.leader.election.enable is true', {
-      ...this.topicPartition,
-      logEndOffset: this.log.logEndOffset,
-    });
-    this.#replica.missingRecords = undefined;
-    return this.#replica.onLog(() => success(missingRecords.resolve())).ok;
-  }
-
-  /**
-   * Stores in the log which of its batches are mirrored. A topic becomes writable only together with a new leader epoch.
-   * Returns false if the partition has gone offline.
-   */
-  #markMirrored({ leaderEpoch }: PartitionState): boolean {
-    const { log } = this;
-    // Metadata that was restored may have a former mirror as an ordinary topic.
-    const isOrphan = log.firstLocalEpoch === ALL_EPOCHS_MIRRORED;
-    const epoch = this.settings.firstLocalEpoch ?? (isOrphan ? leaderEpoch : undefined);
-    return epoch === undefined || this.#replica.onLog(() => success(log.markMirrored(epoch))).ok;
-  }
-
-  /**
-   * Applies what the metadata log has recorded about a mirror's source to the log of a new leader: a truncation, and
-   * missed offsets, beyond which consumers may be already. Returns false if the partition has gone offline.
-   */
-  #followSource({ truncation, missedEndOffset }: MirrorPartition, { leaderEpoch }: PartitionState): boolean {
-    if (truncation?.leaderEpoch === leaderEpoch) {
-      const facts = { ...this.topicPartition, offset: truncation.offset, logEndOffset: this.log.logEndOffset };
-      this.#options.logger.warn('truncating mirror partition to follow its source', facts);
-      this.#stopLeading('NOT_LEADER_OR_FOLLOWER');
-      if (!this.asFollower.truncateTo(truncation.offset).ok) return false;
-    }
-    if (this.log.logEndOffset >= missedEndOffset || this.log.isTiered || this.isIncomplete) return true;
-    this.#stopLeading('NOT_LEADER_OR_FOLLOWER');
-    return this.asFollower.restartAt(missedEndOffset).ok;
-  }
-
-  /**
-   * Becomes leader, or continues as leader in a new epoch, as after a reassignment that removed replicas. In that case
-   * produce requests keep waiting for the high watermark, because their records are still in the leader's log.
-   */
-  #makeLeader(state: PartitionState): void {
-    // A leader that has missed the epochs of other leaders may also have missed their uploads.
-    const hasMissedUploads = this.highWatermark < (this.tiering.remoteLog?.endOffset ?? 0);
-    if (this.role.kind !== 'leader' || hasMissedUploads || !this.tiering.isReadyToLead) {
-      this.#stopLeading('NOT_LEADER_OR_FOLLOWER');
-      // As a follower, the replica may have been truncated, or may have caught up, since the remote log last changed.
-      this.tiering.apply();
-    }
-    if (this.role.kind === 'offline') return;
-    if (this.isIncomplete) this.#replica.role = { kind: 'incomplete' };
-    else if (!this.tiering.isReadyToLead) this.#awaitRestart(state);
-    else if (!this.asLeader.begin(state)) return;
-    this.#options.events.onRoleChanged(this);
-    this.asLeader.abortMirroredTransactions();
-    this.#replica.tieringIsDue();
-  }
-
-  #awaitRestart(state: PartitionState): void {
-    this.#replica.role = { kind: 'restarting' };
-    this.#election = state;
-    this.tiering.recover();
-  }
-
-  #leadAfterRestart(markers: readonly Buffer[]): Result<void> {
-    const state = this.#election;
-    invariant(state !== undefined, 'only an elected replica may begin to lead', this.topicPartition);
-    this.tiering.apply();
-    if (this.role.kind === 'offline' || !this.asLeader.begin(state))
-      return failure('KAFKA_STORAGE_ERROR', 'The log could not record the leader epoch.');
-    for (const marker of markers) {
-      const appended = this.asLeader.append(marker);
-      if (appended.ok) continue;
-      // The producer's next transaction would otherwise continue the open one, and decide its outcome.
-      if (this.leaderState !== undefined) this.#makeLeader(state);
-      return appended;
-    }
-    this.#election = undefined;
-    this.#options.events.onRoleChanged(this);
-    this.asLeader.abortMirroredTransactions();
-    this.#replica.tieringIsDue();
-    return success(undefined);
+  applyState(partition: PartitionState, mirror: MirrorPartition | undefined): void {
+    this.#handle({ kind: 'partition-changed', partition, mirror });
   }
 
   /**
    * Applies the committed remote log, and the topic's settings, which the same metadata change may have changed. Call it
    * before `applyState` for that change, so that a new leader never begins without it.
    */
-  applyRemoteLog(remoteLog: RemoteLogState | undefined, state: PartitionState): void {
+  applyRemoteLog(remoteLog: RemoteLogState | undefined, { leaderEpoch }: PartitionState): void {
     this.tiering.committed = remoteLog;
-    this.tiering.apply();
-    if (state.leaderEpoch !== this.leader.leaderEpoch) return;
-    const isOvertaken = this.role.kind === 'leader' && !this.tiering.agreesWithRemoteLog;
-    const needsNoRestart = this.role.kind === 'restarting' && this.tiering.isReadyToLead;
-    if (isOvertaken || needsNoRestart) this.#makeLeader(state);
-  }
-
-  #stopLeading(error: ErrorName): void {
-    this.#replica.makeFollower();
-    this.#election = undefined;
-    this.asFollower.leaderMinCleanOffset = ZERO_OFFSET;
-    this.asLeader.end(error);
+    this.#handle({ kind: 'topic-changed', leaderEpoch });
   }
 
   /** Deletes committed records below `before`. Returns the new log start offset. */
   deleteRecordsBefore(before: Offset): Result<Offset> {
     const start = this.#replica.onLog(() => this.log.deleteRecordsBefore(before));
-    this.#options.events.onRecordsDeleted(this);
-    this.#replica.tieringIsDue();
+    this.#replica.events.onRecordsDeleted();
     return start;
   }
 
@@ -293,10 +208,7 @@ export class Partition {
   deleteOldSegments(now: TimestampMs): number {
     const { logStartOffset } = this.log;
     const segments = this.log.deleteOldSegments(now, this.tiering.applyTotalRetention(now));
-    if (segments > 0 || this.log.logStartOffset > logStartOffset) {
-      this.#options.events.onRecordsDeleted(this);
-      this.#replica.tieringIsDue();
-    }
+    if (segments > 0 || this.log.logStartOffset > logStartOffset) this.#replica.events.onRecordsDeleted();
     void this.tiering.deleteUploadedSegments();
     return segments;
   }
@@ -307,15 +219,11 @@ export class Partition {
     this.log.reconfigure(settings.log);
     this.#replica.acknowledged.setFlushMessages(settings.flushMessages);
     this.asLeader.applySettings();
-    this.#replica.tieringIsDue();
   }
 
   /** Fails waiting requests when the replica is removed or the broker stops. The log is closed by its log directory. */
   close(error: ErrorName): void {
-    this.#replica.acknowledged.close();
-    this.tiering.close();
-    this.#stopLeading(error);
-    this.#options.events.onRoleChanged(this);
+    this.#handle({ kind: 'closed', error });
   }
 
   /** Wakes the readers that wait for the last stable offset, after the log has rebuilt its producer state. */
@@ -329,23 +237,119 @@ export class Partition {
    * write does not block replicas that can. The exception is a full disk, which is temporary and still allows reads.
    */
   diskFailed(error: unknown): void {
-    if (this.role.kind === 'offline') return;
-    if (this.log.failure === undefined && error instanceof DiskError && error.isOutOfSpace) {
-      this.directory.diskSpace.markFull(error);
-      return;
-    }
-    this.goOffline();
+    if (this.role === 'offline') return;
+    const isFull = this.log.failure === undefined && error instanceof DiskError && error.isOutOfSpace;
+    if (isFull) this.directory.diskSpace.markFull(error);
     // Prefer the log's own error: running out of space breaks a log only if the rollback of the write fails too.
-    this.#options.events.onFailed(this, this.log.failure ?? error);
+    else this.#handle({ kind: 'log-failed', error: this.log.failure ?? error });
   }
 
-  /** Takes the partition offline until the broker restarts. */
+  /** Takes the partition offline until the broker restarts, because its log directory has failed. */
   goOffline(): void {
-    if (this.role.kind === 'offline') return;
-    this.#replica.acknowledged.close();
-    this.tiering.close();
-    this.#stopLeading('KAFKA_STORAGE_ERROR');
-    this.#replica.role = { kind: 'offline' };
-    this.#options.events.onRoleChanged(this);
+    this.#handle({ kind: 'directory-failed' });
+  }
+
+  #leadAfterRestart(markers: readonly Buffer[]): Result<void> {
+    this.#handle({ kind: 'recovered', markers });
+    if (this.role === 'leader') return success(undefined);
+    return failure('KAFKA_STORAGE_ERROR', 'The log could not append the lost transaction markers.');
+  }
+
+  /** An event that an effect causes waits until all effects before it have been executed, so nothing is re-entered. */
+  #handle(event: ReplicaEvent): void {
+    this.#queue.push(event);
+    if (this.#queue.length > 1) return;
+    try {
+      for (const next of this.#queue) {
+        const { state, effects } = nextReplicaState(this.#replica.state, next, this.#facts());
+        this.#replica.state = state;
+        for (const effect of effects) this.#execute(effect);
+      }
+    } finally {
+      this.#queue.length = 0;
+    }
+  }
+
+  #facts(): ReplicaFacts {
+    const { log, settings, highWatermark } = this.#replica;
+    return {
+      allowsUncleanElection: settings.allowsUncleanElection,
+      topicFirstLocalEpoch: settings.firstLocalEpoch,
+      logFirstLocalEpoch: log.firstLocalEpoch,
+      logEndOffset: log.logEndOffset,
+      highWatermark,
+      hasMissingRecords: this.isIncomplete,
+      isTiered: log.isTiered,
+      remoteLog: this.tiering.facts,
+    };
+  }
+
+  #execute(effect: ReplicaEffect): void {
+    const { state, events, newProducers, acknowledged } = this.#replica;
+    switch (effect.kind) {
+      case 'adopt-metadata':
+        this.asFollower.leaderIs(state.leader.leaderId);
+        if (effect.isNewEpoch) newProducers.epochBegan(state.partition, this.log.logEndOffset);
+        if (this.settings.isReadOnlyMirror) newProducers.clear();
+        return;
+      case 'end-leadership':
+        this.asFollower.leaderMinCleanOffset = ZERO_OFFSET;
+        return this.asLeader.end(effect.error);
+      case 'begin-leadership':
+        return this.asLeader.begin(state.partition);
+      case 'update-leader':
+        return this.asLeader.update(state.partition);
+      case 'recover-from-remote-log':
+        return this.tiering.recover();
+      case 'announce-role':
+        return events.onRoleChanged();
+      case 'abort-mirrored-transactions':
+        return this.asLeader.abortMirroredTransactions();
+      case 'stop-work':
+        acknowledged.close();
+        return this.tiering.close();
+      case 'fail-directory':
+        return events.onFailed(effect.error);
+      case 'run': {
+        const result = this.#run(effect.operation);
+        return this.#handle({ kind: 'operation-ended', error: result.ok ? undefined : new Error(result.error.message) });
+      }
+    }
+  }
+
+  #run(operation: DiskOperation): Result<unknown> {
+    const replica = this.#replica;
+    const { log, leader, missingRecords, options } = replica;
+    const { logEndOffset } = log;
+    switch (operation.kind) {
+      case 'mark-mirrored':
+        return replica.onLog(() => success(log.markMirrored(operation.firstLocalEpoch)));
+      case 'drop-missing-records':
+        options.logger.warn('leading without the missing records, because unclean.leader.election.enable is true', {
+          ...this.topicPartition,
+          logEndOffset,
+        });
+        replica.missingRecords = undefined;
+        return replica.onLog(() => success(missingRecords?.resolve()));
+      case 'truncate':
+        options.logger.warn('truncating mirror partition to follow its source', {
+          ...this.topicPartition,
+          offset: operation.offset,
+          logEndOffset,
+        });
+        return this.asFollower.truncateTo(operation.offset);
+      case 'restart-log':
+        return this.asFollower.restartAt(operation.offset);
+      case 'apply-remote-log':
+        return success(this.tiering.apply());
+      case 'assign-epoch':
+        return replica.onLog(() => success(log.assignEpochStartOffset(leader.leaderEpoch, logEndOffset)));
+      case 'append-markers':
+        for (const marker of operation.markers) {
+          const appended = this.asLeader.append(marker);
+          if (!appended.ok) return appended;
+        }
+        return success(undefined);
+    }
   }
 }

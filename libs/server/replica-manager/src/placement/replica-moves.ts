@@ -173,7 +173,7 @@ export class ReplicaMoves {
     const { partition, target } = move;
     const isWanted = !this.#isClosed && this.#moves.get(partition) === move && target.failure === undefined;
     const isHere = this.options.hosted.byId(partition.topicId, partition.topicPartition.partition) === partition;
-    return isWanted && isHere && partition.role.kind !== 'offline';
+    return isWanted && isHere && partition.role !== 'offline';
   }
 
   /**

@@ -1,7 +1,7 @@
 import type { ErrorName, TopicPartition, Uuid } from '@milena/model';
 import type { TraceContext } from '@milena/platform';
 import type { RejectedRecord } from '@milena/record-batch';
-import type { CurrentLeader } from '../replica/current-leader';
+import type { CurrentLeader } from '@milena/replication';
 
 /**
  * A producer's `acks`: wait for nothing (0), for the leader's log (1), or for every replica of the maximal ISR (-1).

@@ -1,56 +1,72 @@
 import type { MissingRecords, PartitionLog } from '@milena/log-store';
-import { minOffset, NO_EPOCH, NO_NODE, ZERO_OFFSET, type Offset, type Result } from '@milena/model';
-import { highWatermarkAfterTruncation, type LeaderState } from '@milena/replication';
+import { minOffset, ZERO_OFFSET, type Offset, type Result } from '@milena/model';
+import {
+  highWatermarkAfterTruncation,
+  initialReplicaState,
+  type CurrentLeader,
+  type LeaderState,
+  type ReplicaRole,
+  type ReplicaState,
+} from '@milena/replication';
 import type { BrokerDirectory } from '../log-dirs/broker-directory';
 import { AcknowledgedEnd } from './acknowledged-end';
-import type { CurrentLeader } from './current-leader';
 import type { Isolation } from './isolation';
 import { NewProducers } from './new-producers';
 import { onDisk } from './on-disk';
-import type { PartitionOptions } from './partition-options';
-import type { PartitionRole } from './partition-role';
+import type { PartitionEvents } from './partition-events';
+import type { ReplicaOptions } from './replica-options';
 import type { TopicSettings } from './topic-settings';
 import { UnreadableBytes } from './unreadable-bytes';
 
-/** The partition that a `LocalReplica` belongs to. */
-export interface ReplicaOwner {
-  readonly asLeader: { acknowledgedEndMoved(): void };
-  diskFailed(error: unknown): void;
+/** Callbacks from a replica to the partition that owns it. */
+interface ReplicaEvents extends PartitionEvents {
+  /** An fsync has advanced the offset up to which the replica may acknowledge its log. */
+  onSynced(): void;
+  /** A write or an fsync has failed, perhaps only because the disk is full. */
+  onDiskError(error: unknown): void;
 }
 
 /** The state that the leader role and the follower role of a partition share: its log and the offsets in it. */
-export class LocalReplica<Partition extends ReplicaOwner> {
+export class LocalReplica {
   readonly newProducers: NewProducers;
-  role: PartitionRole = { kind: 'follower' };
-  leader: CurrentLeader = { leaderId: NO_NODE, leaderEpoch: NO_EPOCH };
+  /** What `nextReplicaState` has last returned. Only `Partition` assigns it. */
+  state: ReplicaState;
   settings: TopicSettings;
   missingRecords: MissingRecords | undefined;
   /** The high watermark while this broker is not the leader. A leader's high watermark is in its `LeaderState`. */
   followerHighWatermark: Offset;
+  #leaderState: LeaderState | undefined;
   #directory: BrokerDirectory;
   #log: PartitionLog;
   #acknowledged: AcknowledgedEnd;
   /** The last stable offset that delayed fetches were last notified of. */
   #stableEnd: Offset = ZERO_OFFSET;
-  /** The end of the stable closed segments that `RemoteLogs.onDue` was last called for. */
-  #uploadableEnd: Offset = ZERO_OFFSET;
   readonly #unreadable: Readonly<Record<Isolation, UnreadableBytes>> = {
     uncommitted: new UnreadableBytes(),
     committed: new UnreadableBytes(),
   };
 
   constructor(
-    readonly partition: Partition,
-    readonly options: PartitionOptions<Partition>,
+    readonly options: ReplicaOptions,
+    readonly events: ReplicaEvents,
   ) {
     const { log } = options;
     this.newProducers = new NewProducers(options);
+    this.state = initialReplicaState(options.nodeId);
     this.settings = options.settings;
     this.missingRecords = options.missingRecords;
     this.followerHighWatermark = highWatermarkAfterTruncation(options.highWatermark, log);
     this.#directory = options.directory;
     this.#log = log;
     this.#acknowledged = this.#watchLog();
+  }
+
+  get role(): ReplicaRole {
+    return this.state.role;
+  }
+
+  get leader(): CurrentLeader {
+    return this.state.leader;
   }
 
   get directory(): BrokerDirectory {
@@ -66,11 +82,11 @@ export class LocalReplica<Partition extends ReplicaOwner> {
   }
 
   get leaderState(): LeaderState | undefined {
-    return this.role.kind === 'leader' ? this.role.state : undefined;
+    return this.#leaderState;
   }
 
   get highWatermark(): Offset {
-    return this.leaderState?.highWatermark ?? this.followerHighWatermark;
+    return this.#leaderState?.highWatermark ?? this.followerHighWatermark;
   }
 
   /** The bytes that this process has appended above the high watermark. */
@@ -92,17 +108,17 @@ export class LocalReplica<Partition extends ReplicaOwner> {
   }
 
   #watchLog(): AcknowledgedEnd {
-    const { log, partition } = this;
+    const { log, events } = this;
     const { diskSpace } = this.#directory;
     log.remoteReader = this.options.remoteReader;
-    log.onCorruption = ({ offset }) => this.options.events.onCorruption(partition, offset);
+    log.onCorruption = ({ offset }) => events.onCorruption(offset);
     // No request sees the failure of a background fsync. The log operation that may be in progress must end first.
-    log.onFailed = (error) => void Promise.resolve().then(() => log === this.#log && partition.diskFailed(error));
+    log.onFailed = (error) => void Promise.resolve().then(() => log === this.#log && events.onDiskError(error));
     return new AcknowledgedEnd(
       log,
       this.settings.flushMessages,
-      () => partition.asLeader.acknowledgedEndMoved(),
-      (error) => partition.diskFailed(error),
+      () => events.onSynced(),
+      (error) => events.onDiskError(error),
       (error) => {
         diskSpace.markFull(error);
         return diskSpace.afterNextCheck();
@@ -112,8 +128,8 @@ export class LocalReplica<Partition extends ReplicaOwner> {
 
   /** Runs a log operation, handles a disk failure, and returns it to the caller as KAFKA_STORAGE_ERROR. */
   onLog<T>(work: () => Result<T>): Result<T> {
-    const outcome = onDisk(work, (error) => this.partition.diskFailed(error));
-    if (this.#log.failure !== undefined) this.partition.diskFailed(this.#log.failure);
+    const outcome = onDisk(work, (error) => this.events.onDiskError(error));
+    if (this.#log.failure !== undefined) this.events.onDiskError(this.#log.failure);
     return outcome;
   }
 
@@ -131,15 +147,22 @@ export class LocalReplica<Partition extends ReplicaOwner> {
     this.#acknowledged.truncated();
   }
 
-  makeLeader(state: LeaderState): void {
-    this.role = { kind: 'leader', state };
+  beginLeadership(state: LeaderState): void {
+    this.#leaderState = state;
     this.#stableEnd = this.readableEnd('committed');
   }
 
-  makeFollower(): void {
+  endLeadership(): void {
     this.followerHighWatermark = this.highWatermark;
-    this.role = { kind: 'follower' };
+    this.#leaderState = undefined;
     for (const bytes of Object.values(this.#unreadable)) bytes.clear();
+  }
+
+  /** Raises the high watermark of a follower to `committedEnd`. Does nothing on a leader. */
+  raiseHighWatermark(committedEnd: Offset): void {
+    if (this.#leaderState !== undefined || this.followerHighWatermark >= committedEnd) return;
+    this.followerHighWatermark = committedEnd;
+    this.highWatermarkAdvanced();
   }
 
   /** Notifies the delayed fetches of consumers. */
@@ -149,22 +172,12 @@ export class LocalReplica<Partition extends ReplicaOwner> {
     const stableEnd = this.readableEnd('committed');
     if (stableEnd > this.#stableEnd) this.#becameReadable('committed', stableEnd);
     this.#stableEnd = stableEnd;
-    this.options.events.onCommitted(this.partition);
-    if (this.settings.tiering === undefined || this.role.kind !== 'leader') return;
-    const uploadableEnd = this.#log.tiering.closedEnd(stableEnd);
-    if (uploadableEnd !== this.#uploadableEnd) this.tieringIsDue();
-    this.#uploadableEnd = uploadableEnd;
-  }
-
-  /** Notifies tiered storage if this broker leads the partition, and the partition is tiered or has just been. */
-  tieringIsDue(): void {
-    const isTiered = this.settings.tiering !== undefined || this.#log.isTiered;
-    if (isTiered && this.role.kind === 'leader') this.options.remoteLogs?.onDue(this.partition);
+    this.events.onCommitted();
   }
 
   #becameReadable(isolation: Isolation, end: Offset): void {
     // Report at least 1 byte: records appended by previous leaders are not counted, but must also wake delayed fetches.
     const bytes = Math.max(1, this.#unreadable[isolation].readable(end));
-    this.options.events.onReadable(this.partition, isolation, bytes);
+    this.events.onReadable(isolation, bytes);
   }
 }

@@ -3,34 +3,32 @@ import type { IsrProposal } from '@milena/replication';
 import type { Isolation } from './isolation';
 
 /**
- * Callbacks from a partition to the replica manager. They run synchronously inside the operation that caused them,
+ * Callbacks from one partition to the replica manager. They run synchronously inside the operation that caused them,
  * after the partition has updated its own state.
  */
-export interface PartitionEvents<Partition> {
+export interface PartitionEvents {
   /** The leader appended `bytes`, which followers may now fetch. */
-  onAppended(partition: Partition, bytes: number): void;
+  onAppended(bytes: number): void;
   /**
    * The high watermark or last stable offset advanced: consumers at this isolation level can read about `bytes` more.
    */
-  onReadable(partition: Partition, isolation: Isolation, bytes: number): void;
+  onReadable(isolation: Isolation, bytes: number): void;
   /** The high watermark advanced, on a leader or a follower. */
-  onCommitted(partition: Partition): void;
+  onCommitted(): void;
   /** The log start offset may have advanced. */
-  onRecordsDeleted(partition: Partition): void;
+  onRecordsDeleted(): void;
   /** `PartitionTiering.finalLocalStart` has changed, which a follower must report to its leader. */
-  onFinalLocalStartChanged(partition: Partition): void;
-  /** A follower has reported a higher log start offset to this leader. */
-  onFollowerDeletedRecords(partition: Partition): void;
+  onFinalLocalStartChanged(): void;
+  /** A follower has reported a higher log start offset, or another local one, to this leader. */
+  onFollowerDeletedRecords(): void;
   /** The leader or leader epoch changed, or the partition was closed. Delayed requests must check it again. */
-  onRoleChanged(partition: Partition): void;
-  /** This broker no longer has a replica of the partition. */
-  onRemoved(partition: Partition): void;
+  onRoleChanged(): void;
   /** The leader proposes an ISR change, which must be sent to the controller. */
-  onProposal(partition: Partition, proposal: IsrProposal): void;
+  onProposal(proposal: IsrProposal): void;
   /** A follower is about to discard its log, which ends below the leader's purge offset, and to copy it again. */
-  onDiscarding(partition: Partition, purgeOffset: Offset): void;
+  onDiscarding(purgeOffset: Offset): void;
   /** A read of the log found a corrupt batch at offset `at`. */
-  onCorruption(partition: Partition, at: Offset): void;
+  onCorruption(at: Offset): void;
   /** A write or fsync of the log failed. The partition is offline until the broker restarts. */
-  onFailed(partition: Partition, error: unknown): void;
+  onFailed(error: unknown): void;
 }

@@ -11,16 +11,16 @@ import {
   type Result,
 } from '@milena/model';
 import { followerHighWatermark, type ReplicaFetchResult } from '@milena/replication';
-import type { LocalReplica, ReplicaOwner } from './local-replica';
+import type { LocalReplica } from './local-replica';
 
 /** The follower role of a partition: appends what the leader sends, and truncates where the logs diverge. */
-export class PartitionFollower<Partition extends ReplicaOwner> {
+export class PartitionFollower {
   /** The minimum clean offset that the current leader last sent. */
   leaderMinCleanOffset = ZERO_OFFSET;
   /** The leader from which this process has copied the entire log, until another broker leads. */
   #copySourceId: number | undefined;
 
-  constructor(private readonly replica: LocalReplica<Partition>) {}
+  constructor(private readonly replica: LocalReplica) {}
 
   /** Takes note of the leader in the latest metadata. */
   leaderIs(leaderId: number): void {
@@ -51,7 +51,7 @@ export class PartitionFollower<Partition extends ReplicaOwner> {
       return this.#adoptOffsets(leader);
     });
     // A new replica restarts below a batch that contains its log start offset, and may then fail to write that batch.
-    if (!outcome.ok && replica.highWatermark > log.logEndOffset && replica.role.kind === 'follower')
+    if (!outcome.ok && replica.highWatermark > log.logEndOffset && replica.role === 'follower')
       replica.truncated();
     if (replica.highWatermark > committed) replica.highWatermarkAdvanced();
     return records.length > 0 && !isTaken
@@ -89,8 +89,8 @@ export class PartitionFollower<Partition extends ReplicaOwner> {
   }
 
   #startCopy({ logStartOffset, purgeOffset }: ReplicaFetchResult): Result<void> {
-    const { log, leader, options, partition } = this.replica;
-    if (log.sizeInBytes > 0) options.events.onDiscarding(partition, purgeOffset);
+    const { log, leader, events } = this.replica;
+    if (log.sizeInBytes > 0) events.onDiscarding(purgeOffset);
     this.#copySourceId = undefined;
     return this.#truncate(() => {
       log.startCopyOf({ logStartOffset: offset(Math.max(0, logStartOffset)), purgeOffset });

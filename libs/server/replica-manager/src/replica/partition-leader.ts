@@ -2,7 +2,6 @@ import type { LogAppend } from '@milena/log-store';
 import type { PartitionState } from '@milena/metadata';
 import { readOnlyMirrorError } from '@milena/mirror';
 import { invariant, maxOffset, success, type ErrorName, type Offset, type Result } from '@milena/model';
-import { DiskError } from '@milena/platform';
 import { encodeTransactionMarker, type BatchHeader } from '@milena/record-batch';
 import {
   LeaderState,
@@ -12,10 +11,10 @@ import {
   type IsrProposal,
 } from '@milena/replication';
 import { AckQueue } from './ack-queue';
-import type { LocalReplica, ReplicaOwner } from './local-replica';
+import type { LocalReplica } from './local-replica';
 
 /** The leader role of a partition: appends, the ISR, the high watermark, and the produce requests that wait for it. */
-export class PartitionLeader<Partition extends ReplicaOwner> {
+export class PartitionLeader {
   /** Produce requests with acks=all that wait for the high watermark. */
   readonly replicatedAcks = new AckQueue();
   /** Produce requests with acks=1 that wait for `localAckEnd`. */
@@ -23,12 +22,11 @@ export class PartitionLeader<Partition extends ReplicaOwner> {
   /** The partition epoch in which this broker has last tried to resign as leader. */
   #resignEpoch: number | undefined;
 
-  constructor(private readonly replica: LocalReplica<Partition>) {}
+  constructor(private readonly replica: LocalReplica) {}
 
-  /** Begins to lead in the leader epoch of `state`. Returns false if the log could not record the epoch. */
-  begin({ leaderEpoch, partitionEpoch, replicas, addingReplicas, isr }: PartitionState): boolean {
+  /** Begins to lead in the leader epoch of the given state. */
+  begin({ leaderEpoch, partitionEpoch, replicas, addingReplicas, isr }: PartitionState): void {
     const { log, options, settings, highWatermark } = this.replica;
-    const epochStartOffset = log.logEndOffset;
     const state = new LeaderState({
       localId: options.nodeId,
       leaderEpoch,
@@ -36,7 +34,7 @@ export class PartitionLeader<Partition extends ReplicaOwner> {
       replicas,
       addingReplicas,
       isr,
-      epochStartOffset,
+      epochStartOffset: log.logEndOffset,
       highWatermark,
       minInsyncReplicas: settings.minInsyncReplicas,
       lagTimeMaxMs: options.lagTimeMaxMs,
@@ -44,17 +42,8 @@ export class PartitionLeader<Partition extends ReplicaOwner> {
       machineOf: options.machineOf,
       nowMs: this.#now(),
     });
-    try {
-      // The epochs in the log of a mirror are the source's.
-      if (!settings.isReadOnlyMirror) log.assignEpochStartOffset(leaderEpoch, epochStartOffset);
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      this.replica.partition.diskFailed(error);
-      return false;
-    }
-    this.replica.makeLeader(state);
+    this.replica.beginLeadership(state);
     this.applySettings();
-    return true;
   }
 
   /** Applies a metadata change within the current leader epoch. */
@@ -73,8 +62,9 @@ export class PartitionLeader<Partition extends ReplicaOwner> {
     this.#isrChanged(state);
   }
 
-  /** Fails the produce requests that are waiting. */
+  /** Stops leading, and fails the produce requests that are waiting. */
   end(error: ErrorName): void {
+    this.replica.endLeadership();
     this.replicatedAcks.fail(error);
     this.localAcks.fail(error);
   }
@@ -136,7 +126,7 @@ export class PartitionLeader<Partition extends ReplicaOwner> {
     const { replica } = this;
     replica.appended(bytes);
     this.acknowledgedEndMoved();
-    replica.options.events.onAppended(replica.partition, bytes);
+    replica.events.onAppended(bytes);
   }
 
   /** Empties the log of a mirror, and restarts it at `startOffset`, which must not be below the log end offset. */
@@ -152,7 +142,7 @@ export class PartitionLeader<Partition extends ReplicaOwner> {
       replica.log.truncateFullyAndStartAt(startOffset);
       replica.leaderState?.logRestarted(startOffset);
       replica.truncated();
-      replica.options.events.onRecordsDeleted(replica.partition);
+      replica.events.onRecordsDeleted();
       replica.highWatermarkAdvanced();
       return success(undefined);
     });
@@ -199,7 +189,7 @@ export class PartitionLeader<Partition extends ReplicaOwner> {
    * Records a follower's fetch offset. This may advance the high watermark and propose adding the follower to the ISR.
    */
   followerFetched(fetch: Omit<FollowerFetch, 'nowMs'>): void {
-    const { leaderState: state, log, options, partition } = this.replica;
+    const { leaderState: state, log, events } = this.replica;
     if (state === undefined) return;
     const nowMs = this.#now();
     const follower = state.follower(fetch.replicaId);
@@ -207,20 +197,19 @@ export class PartitionLeader<Partition extends ReplicaOwner> {
     const previousLocalStart = follower?.localLogStartOffset;
     if (!state.followerFetched({ ...fetch, nowMs }, log.logEndOffset)) return;
     const { logStartOffset = 0 } = fetch;
-    if (logStartOffset > previousStart) options.events.onFollowerDeletedRecords(partition);
-    // The remote log must record what the follower has, before a reassignment can remove that follower.
-    if (fetch.localLogStartOffset !== previousLocalStart) this.replica.tieringIsDue();
+    if (logStartOffset > previousStart || fetch.localLogStartOffset !== previousLocalStart)
+      events.onFollowerDeletedRecords();
     // A follower that missed a DeleteRecords request must not become eligible as leader before it has applied it.
     const proposal = logStartOffset < log.logStartOffset ? undefined : state.proposeExpansion(fetch.replicaId);
-    if (proposal !== undefined) options.events.onProposal(partition, proposal);
+    if (proposal !== undefined) events.onProposal(proposal);
     this.#advance(state);
   }
 
   /** Proposes removing lagging followers from the ISR. */
   maybeShrinkIsr(): void {
-    const { leaderState, log, options, partition } = this.replica;
+    const { leaderState, log, events } = this.replica;
     const proposal = leaderState?.proposeShrink(log.logEndOffset, this.#now());
-    if (proposal !== undefined) options.events.onProposal(partition, proposal);
+    if (proposal !== undefined) events.onProposal(proposal);
   }
 
   /** Applies an ISR change that the controller accepted. */

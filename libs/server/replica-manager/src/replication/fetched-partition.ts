@@ -111,7 +111,7 @@ export class FetchedPartition {
   handleResult(request: number, result: ReplicaFetchResult, nowMs: number): NextFetch {
     const { partition } = this;
     this.#throttle.replicated(result.records.length);
-    if (partition.role.kind !== 'follower' || partition.leader.leaderEpoch !== this.leaderEpoch) return 'never';
+    if (partition.role !== 'follower' || partition.leader.leaderEpoch !== this.leaderEpoch) return 'never';
     if (request < this.#sentPosition.since || !this.#isAtSentPosition() || partition.log.isRestarting) return 'again';
     const outcome = this.#apply(result);
     // A follower that waits for the object store must not look as if it had no lag.

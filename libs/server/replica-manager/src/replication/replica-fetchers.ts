@@ -81,7 +81,7 @@ export class ReplicaFetchers {
   #assign(partition: Partition, image: MetadataImage): ReplicaFetcher | undefined {
     const { leaderId } = partition.leader;
     const current = this.#leaderOf.get(partition);
-    const isFollower = partition.role.kind === 'follower' && leaderId >= 0 && leaderId !== this.options.nodeId;
+    const isFollower = partition.role === 'follower' && leaderId >= 0 && leaderId !== this.options.nodeId;
     const fetcher = isFollower ? this.#fetcherOf(leaderId, image) : undefined;
     if (current === leaderId && fetcher?.partitions.has(partition) === true) return undefined;
     this.remove(partition);

@@ -40,7 +40,7 @@ export function registerReplicaMetrics(meter: Meter, { hosted, pendingAcks }: Re
   meter.gauge(
     name('offlinereplicacount'),
     'Number of replicas on this broker whose log failed, or that were elected leader with records missing.',
-    count(({ role }) => role.kind !== 'leader' && role.kind !== 'follower'),
+    count(({ role }) => role !== 'leader' && role !== 'follower'),
   );
   const purgatory = 'kafka_server_delayedoperationpurgatory_purgatorysize';
   meter.gauge(purgatory, 'Number of produce requests waiting for replication or an fsync.', () => [
@@ -53,7 +53,7 @@ export function registerReplicaMetrics(meter: Meter, { hosted, pendingAcks }: Re
 }
 
 function isLed({ role }: Partition): boolean {
-  return role.kind === 'leader';
+  return role === 'leader';
 }
 
 function isUnderReplicated({ leaderState }: Partition): boolean {

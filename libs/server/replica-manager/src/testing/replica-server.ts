@@ -22,7 +22,7 @@ const NO_REGISTRY: SubjectIds = {
 export interface HostedLib {
   readonly observer?: PartitionObserver;
   readonly subjectIds?: SubjectIds;
-  readonly remoteLogs?: RemoteLogs<Partition> | undefined;
+  readonly remoteLogs?: RemoteLogs | undefined;
   readonly remoteReads?: RemoteReads | undefined;
   start?(): void;
   apply?(delta: MetadataDelta, image: MetadataImage): void;

@@ -1,8 +1,7 @@
 import { REMOTE_STORAGE_FEATURE } from '@milena/metadata';
 import { failure, invariant, offset, success, type RemoteLogState } from '@milena/model';
 import type { RemoteReads } from '../tiering/remote-reads';
-import type { Partition } from '../partition/partition';
-import type { RemoteLogs, RestartPoint } from '../tiering/remote-logs';
+import type { RemoteLogs, RestartPoint, TieredPartition } from '../tiering/remote-logs';
 import { ClusterFixture, TOPIC, type ClusterFixtureOptions } from './cluster-fixture';
 import { ReplicaServer } from './replica-server';
 import { replicaOn } from './transactional-writes';
@@ -10,7 +9,7 @@ import { replicaOn } from './transactional-writes';
 const EMPTY = { lastEpoch: -1, sizeBytes: 0, segmentCount: 0, maxTimestamp: -1, manifest: '' };
 
 /** The part of tiered storage that replicas see. */
-class ScriptedRemoteLogs implements RemoteLogs<Partition> {
+class ScriptedRemoteLogs implements RemoteLogs {
   /** The restart points by remote end. */
   readonly points = new Map<number, RestartPoint>();
   readonly brokersWithoutTiering = new Set<number>();
@@ -23,7 +22,7 @@ class ScriptedRemoteLogs implements RemoteLogs<Partition> {
 
   readonly hasSegments = () => Promise.resolve(!this.hasLostSegments);
 
-  restartPoint(_partition: Partition, { endOffset }: RemoteLogState, from: number) {
+  restartPoint(_partition: TieredPartition, { endOffset }: RemoteLogState, from: number) {
     if (this.isDown) return Promise.resolve(failure('KAFKA_STORAGE_ERROR', 'the store is down'));
     const point = this.points.get([...this.points.keys()].find((end) => end >= from) ?? endOffset);
     return Promise.resolve(point === undefined ? failure('CORRUPT_MESSAGE', 'the object is lost') : success(point));

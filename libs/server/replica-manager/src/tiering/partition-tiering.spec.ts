@@ -333,7 +333,7 @@ describe('a new replica of a tiered partition', () => {
     await brokers.start(2);
     await brokers.elect(2);
     const { log, tiering, role } = replicaOn(brokers, 2);
-    expect([role.kind, log.epochAt(offset(0)), tiering.uploadBlocker]).toEqual(['leader', -1, 'restarting-log']);
+    expect([role, log.epochAt(offset(0)), tiering.uploadBlocker]).toEqual(['leader', -1, 'restarting-log']);
     brokers.store.isDown = false;
     await brokers.time.advance(6_000);
     expect([log.epochAt(offset(0)), log.logEndOffset, tiering.uploadBlocker]).toEqual([0, 4, 'active-segment']);
@@ -455,7 +455,7 @@ describe('after an unclean election', () => {
     brokers.disk(2).open('/data/events-0/missing-records', { create: true }).close();
     await brokers.start(2);
     await brokers.elect(2);
-    expect(replicaOn(brokers, 2).role.kind).toBe('incomplete');
+    expect(replicaOn(brokers, 2).role).toBe('incomplete');
   });
 
   it('a replica that is missing records continues the remote log after an unclean election that its topic allows', async () => {

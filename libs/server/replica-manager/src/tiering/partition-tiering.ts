@@ -11,9 +11,11 @@ import {
   type TimestampMs,
 } from '@milena/model';
 import { DiskError } from '@milena/platform';
-import type { LocalReplica, ReplicaOwner } from '../replica/local-replica';
+import type { ReplicaFacts } from '@milena/replication';
+import type { LocalReplica } from '../replica/local-replica';
 import { onDisk } from '../replica/on-disk';
 import { producersWithLostMarker } from './lost-markers';
+import type { RemoteLogs } from './remote-logs';
 import { RemoteRecovery, type RecoveryOwner, type RemoteRecoveryStatus } from './remote-recovery';
 
 /**
@@ -36,18 +38,22 @@ export type UploadBlocker =
   | 'local-corruption';
 
 /** One replica's side of tiered storage (decision 86): what it may upload, delete and skip, given the committed remote log. */
-export class PartitionTiering<Partition extends ReplicaOwner> {
-  /** The state in the latest metadata. Call `apply` after changing it. */
+export class PartitionTiering {
+  /** The state in the latest metadata. Only `Partition` assigns it. */
   committed: RemoteLogState | undefined;
-  #recovery: RemoteRecovery<Partition> | undefined;
+  #recovery: RemoteRecovery | undefined;
   #reportedLocalStart: Offset | undefined;
+  /** The end of the stable closed segments at the last `stableOffsetAdvanced`. */
+  #uploadableEnd: Offset = ZERO_OFFSET;
   #isDeleting = false;
   #deletesAgain = false;
   readonly #loggedErrors = new Set<string>();
   #isClosed = false;
 
   constructor(
-    private readonly replica: LocalReplica<Partition>,
+    private readonly replica: LocalReplica,
+    /** Undefined on a broker without tiered storage. */
+    readonly remoteLogs: RemoteLogs | undefined,
     readonly lead: RecoveryOwner['lead'],
   ) {}
 
@@ -58,7 +64,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     // An unclean leader must still skip the offsets below the committed start: enabling tiering again deletes them.
     const isBehind =
       replica.leader.leaderId === replica.options.nodeId && replica.log.logEndOffset < committed.endOffset;
-    const isOver = !hasRemoteRecords(committed) && !isBehind && replica.role.kind !== 'restarting';
+    const isOver = !hasRemoteRecords(committed) && !isBehind && replica.role !== 'restarting';
     return isOver ? undefined : committed;
   }
 
@@ -108,7 +114,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
   get uploadBlocker(): UploadBlocker | undefined {
     const { role, settings, log } = this.replica;
     if (settings.tiering === undefined) return 'not-leader';
-    if (role.kind !== 'leader') return role.kind === 'restarting' ? 'restarting-log' : 'not-leader';
+    if (role !== 'leader') return role === 'restarting' ? 'restarting-log' : 'not-leader';
     if (this.#recovery?.lacksEpochs === true) return 'restarting-log';
     if (settings.tiering.isCopyDisabled) return 'copy-disabled';
     if (this.hasGap || log.integrity.hasStaleState) return 'local-corruption';
@@ -134,7 +140,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
   /** Rolls the leader's active segment if it is `remote.upload.interval.ms` old, and has the only records to upload. */
   rollIfQuiet(): void {
     if (!this.#isActiveSegmentOld(this.uploadOffset) || this.uploadBlocker !== 'active-segment') return;
-    if (this.#roll()) this.replica.tieringIsDue();
+    if (this.#roll()) this.reportDue();
   }
 
   /** A follower rolls as often as its leader, or the records that the leader has uploaded would stay in its active segment. */
@@ -157,11 +163,31 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     return this.replica.onLog(() => success(this.replica.log.roll())).ok;
   }
 
+  /** Notifies tiered storage if this broker leads the partition, and the partition is tiered or has just been. */
+  reportDue(): void {
+    const { settings, log, role, options } = this.replica;
+    if ((settings.tiering !== undefined || log.isTiered) && role === 'leader') this.remoteLogs?.onDue(options);
+  }
+
+  /** Notifies tiered storage if another closed segment of a leader has become stable. */
+  stableOffsetAdvanced(): void {
+    const { replica } = this;
+    if (replica.settings.tiering === undefined || replica.role !== 'leader') return;
+    const uploadableEnd = replica.log.tiering.closedEnd(replica.readableEnd('committed'));
+    if (uploadableEnd !== this.#uploadableEnd) this.reportDue();
+    this.#uploadableEnd = uploadableEnd;
+  }
+
   /** Applies the remote log and the settings to the log. A replica that is neither tiered nor was does nothing. */
   apply(): void {
+    this.#applyToLog();
+    this.reportDue();
+  }
+
+  #applyToLog(): void {
     const { replica, remoteLog } = this;
     const { log, role } = replica;
-    if (role.kind === 'offline' || this.#isClosed) return;
+    if (role === 'offline' || this.#isClosed) return;
     if (remoteLog === undefined && !log.isTiered) return;
     const { logStartOffset, localLogStartOffset } = log;
     // No commit has dropped the records before the local ones, so the metadata log has lost some. The log start must stay.
@@ -171,10 +197,10 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     const applied = replica.onLog(() =>
       remoteLog === undefined ? success(log.tiering.disable()) : this.#adopt(remoteLog),
     );
-    if (log.logStartOffset > logStartOffset) replica.options.events.onRecordsDeleted(replica.partition);
+    if (log.logStartOffset > logStartOffset) replica.events.onRecordsDeleted();
     if (!applied.ok || remoteLog === undefined) return;
     if (this.finalLocalStart !== this.#reportedLocalStart)
-      replica.options.events.onFinalLocalStartChanged(replica.partition);
+      replica.events.onFinalLocalStartChanged();
     this.#reportedLocalStart = this.finalLocalStart;
     this.#warnIfUnreachable(remoteLog);
     this.recover();
@@ -190,16 +216,13 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     if (!hasRemoteRecords(remote) && !keepsGap) log.tiering.dropRemotePart();
     if (!log.tiering.agreesWith(remote)) return success(undefined);
     // Only committed records are uploaded, but a follower learns the high watermark late, and a checkpoint is stale.
-    if (replica.leaderState === undefined && replica.followerHighWatermark < remote.endOffset) {
-      replica.followerHighWatermark = remote.endOffset;
-      replica.highWatermarkAdvanced();
-    }
+    replica.raiseHighWatermark(remote.endOffset);
     const start = minOffset(remote.startOffset, replica.highWatermark);
     return start > log.logStartOffset ? log.deleteRecordsBefore(start) : success(undefined);
   }
 
   #warnIfUnreachable({ startOffset, endOffset }: RemoteLogState): void {
-    if (this.replica.options.remoteLogs !== undefined || startOffset === endOffset) return;
+    if (this.remoteLogs !== undefined || startOffset === endOffset) return;
     this.#logOnce(
       'partition is tiered, but this broker lacks remote.log.storage.system.enable=true: it uploads nothing, retains its local segments, and cannot serve remote records',
     );
@@ -224,11 +247,12 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     return remoteLog === undefined || this.replica.log.tiering.agreesWith(remoteLog);
   }
 
-  /** Whether a newly elected leader can begin without the store. */
-  get isReadyToLead(): boolean {
+  /** How the log relates to the remote log, for the choice of the replica's role. */
+  get facts(): ReplicaFacts['remoteLog'] {
     const { remoteLog } = this;
-    if (remoteLog === undefined) return true;
-    return this.agreesWithRemoteLog && producersWithLostMarker(this.replica.log, remoteLog).length === 0;
+    if (remoteLog === undefined) return undefined;
+    const hasLostMarkers = producersWithLostMarker(this.replica.log, remoteLog).length > 0;
+    return { endOffset: remoteLog.endOffset, isContinued: this.agreesWithRemoteLog, hasLostMarkers };
   }
 
   /** Starts to get from the remote log whatever the replica needs in its current role. */
@@ -236,7 +260,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     if (this.remoteLog !== undefined) this.#startedRecovery()?.start();
   }
 
-  #startedRecovery(): RemoteRecovery<Partition> | undefined {
+  #startedRecovery(): RemoteRecovery | undefined {
     return this.#isClosed ? undefined : (this.#recovery ??= new RemoteRecovery(this.replica, this));
   }
 
@@ -264,7 +288,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
     const { remoteLog, replica } = this;
     const { log, highWatermark, leaderState } = replica;
     if (remoteLog === undefined) return highWatermark;
-    if (leaderState === undefined || replica.options.remoteLogs?.mayApplyRetention === false) return log.logStartOffset;
+    if (leaderState === undefined || this.remoteLogs?.mayApplyRetention === false) return log.logStartOffset;
     if (log.logStartOffset >= remoteLog.endOffset) return highWatermark;
     const { retentionMs = Infinity, retentionBytes = Infinity } = log.config;
     if (now - remoteLog.maxTimestamp <= retentionMs && this.backlog.bytes < retentionBytes) return log.logStartOffset;
@@ -312,7 +336,7 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
   mayHaveLastCopy(): Promise<boolean> | undefined {
     const { log, options } = this.replica;
     const end = minOffset(this.remoteLog?.endOffset ?? ZERO_OFFSET, log.logEndOffset);
-    if (end <= log.localLogStartOffset || options.remoteLogs === undefined) return undefined;
+    if (end <= log.localLogStartOffset || this.remoteLogs === undefined) return undefined;
     return this.#isStoredBelow(end).then((isStored) => {
       const message =
         'failed to find the records of a removed replica in the object store; retaining it as a stray directory';
@@ -324,17 +348,17 @@ export class PartitionTiering<Partition extends ReplicaOwner> {
   /** A commit does not prove that an object still exists: a lifecycle rule or an interrupted copy may have lost it. */
   async #isStoredBelow(to: Offset): Promise<boolean> {
     const { remoteLog } = this;
-    const { log, options, partition } = this.replica;
-    if (remoteLog === undefined || options.remoteLogs === undefined) return false;
-    return options.remoteLogs.hasSegments(partition, remoteLog, { from: log.localLogStartOffset, to });
+    const { log, options } = this.replica;
+    if (remoteLog === undefined || this.remoteLogs === undefined) return false;
+    return this.remoteLogs.hasSegments(options, remoteLog, { from: log.localLogStartOffset, to });
   }
 
   /** The offset below which this broker can read every record of its log from the remote log. */
   #uploadedEnd(): Offset {
     const { remoteLog } = this;
-    const { log, settings, options } = this.replica;
+    const { log, settings } = this.replica;
     const isReadable =
-      !this.#isClosed && options.remoteLogs?.mayApplyRetention === true && settings.tiering !== undefined;
+      !this.#isClosed && this.remoteLogs?.mayApplyRetention === true && settings.tiering !== undefined;
     if (!isReadable || remoteLog === undefined || !log.isTiered || !this.agreesWithRemoteLog) return ZERO_OFFSET;
     return remoteLog.startOffset <= log.logStartOffset ? remoteLog.endOffset : ZERO_OFFSET;
   }

@@ -14,7 +14,7 @@ import {
 } from '@milena/model';
 import { DiskError, type Timer } from '@milena/platform';
 import type { EpochEntry } from '@milena/replication';
-import type { LocalReplica, ReplicaOwner } from '../replica/local-replica';
+import type { LocalReplica } from '../replica/local-replica';
 import { encodeLostMarkers, producersWithLostMarker, type RemoteTransactions } from './lost-markers';
 import { LOST_DOWNLOADS, type RemoteLogs, type RestartPoint } from './remote-logs';
 
@@ -34,6 +34,10 @@ export interface RemoteRecoveryStatus {
 export interface RecoveryOwner {
   /** The committed remote log; undefined if the partition is not tiered. */
   readonly remoteLog: RemoteLogState | undefined;
+  /** Undefined on a broker without tiered storage. */
+  readonly remoteLogs: RemoteLogs | undefined;
+  /** Notifies tiered storage that a leader may have something to upload. */
+  reportDue(): void;
   /** Begins to lead in the epoch in which this broker was elected, and appends `markers` before anything else. */
   lead(markers: readonly Buffer[]): Result<void>;
 }
@@ -47,7 +51,7 @@ interface DownloadedPoint extends RemoteTransactions {
  * that is behind or has diverged, finds the outcomes of transactions whose markers a new leader has lost, and restores
  * lost leader epochs. Each needs the state at the remote end, and is retried until the store provides it.
  */
-export class RemoteRecovery<Partition extends ReplicaOwner> {
+export class RemoteRecovery {
   #status: RemoteRecoveryStatus | undefined;
   #retry: Timer | undefined;
   #failures = 0;
@@ -59,7 +63,7 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
   #isClosed = false;
 
   constructor(
-    private readonly replica: LocalReplica<Partition>,
+    private readonly replica: LocalReplica,
     private readonly owner: RecoveryOwner,
   ) {}
 
@@ -116,14 +120,14 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
   #pending(): RemoteLogState | undefined {
     const { remoteLog } = this.owner;
     if (remoteLog === undefined || this.#isClosed) return undefined;
-    const isElected = this.replica.role.kind === 'restarting';
+    const isElected = this.replica.role === 'restarting';
     return isElected || this.#mustRestart(remoteLog) || this.lacksEpochs ? remoteLog : undefined;
   }
 
   #mustRestart(remote: RemoteLogState): boolean {
     const { role, log } = this.replica;
-    const isWanted = role.kind === 'follower' && (this.#skip !== undefined || log.isRestarting);
-    return (isWanted || role.kind === 'restarting') && !log.tiering.agreesWith(remote);
+    const isWanted = role === 'follower' && (this.#skip !== undefined || log.isRestarting);
+    return (isWanted || role === 'restarting') && !log.tiering.agreesWith(remote);
   }
 
   async #attempt(): Promise<void> {
@@ -137,7 +141,7 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
   #failed(reason: string): void {
     const { options } = this.replica;
     if (this.#status?.lastError === undefined) {
-      const facts = { ...options.topicPartition, role: this.replica.role.kind, reason };
+      const facts = { ...options.topicPartition, role: this.replica.role, reason };
       options.logger.error('failed to recover replica from the remote log; retrying', facts);
     }
     this.#status = { sinceMs: this.#status?.sinceMs ?? options.clock.wallMs(), lastError: reason };
@@ -163,34 +167,35 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
       this.#skip = undefined;
     } else if (this.lacksEpochs) {
       this.replica.log.tiering.restoreEpochs(point.epochs);
-      this.replica.tieringIsDue();
+      this.owner.reportDue();
     }
     this.#hasRestoredEpochs = true;
-    return this.replica.role.kind === 'restarting' ? this.#lead(point) : success(undefined);
+    return this.replica.role === 'restarting' ? this.#lead(point) : success(undefined);
   }
 
   /** Whether the store may lack uploaded records of this log. Other replicas may have deleted them while it was down. */
   async #mayHaveLastCopy(remote: RemoteLogState): Promise<boolean> {
-    const { log, options, partition } = this.replica;
+    const { log, options } = this.replica;
+    const { remoteLogs } = this.owner;
     const from = maxOffset(log.localLogStartOffset, remote.startOffset);
     const to = minOffset(log.logEndOffset, remote.endOffset);
-    if (to <= from || options.remoteLogs === undefined) return false;
+    if (to <= from || remoteLogs === undefined) return false;
     // One failed request must not leave an entire log on the disk.
     for (let checks = 0; checks < LOST_DOWNLOADS; checks += 1)
-      if (await options.remoteLogs.hasSegments(partition, remote, { from, to })) return false;
+      if (await remoteLogs.hasSegments(options, remote, { from, to })) return false;
     return true;
   }
 
   async #download(remote: RemoteLogState): Promise<Result<DownloadedPoint>> {
-    const { options } = this.replica;
+    const { remoteLogs } = this.owner;
     const { endOffset } = remote;
     if (!hasRemoteRecords(remote)) return success({ endOffset, epochs: [], producers: [], abortedTransactions: [] });
-    if (options.remoteLogs === undefined)
+    if (remoteLogs === undefined)
       return failure('KAFKA_STORAGE_ERROR', 'This broker does not have remote.log.storage.system.enable=true.');
-    const point = await this.#restartPoint(options.remoteLogs, remote);
+    const point = await this.#restartPoint(remoteLogs, remote);
     this.#lostDownloads = !point.ok && point.error.code === 'CORRUPT_MESSAGE' ? this.#lostDownloads + 1 : 0;
     if (!point.ok) {
-      const givesUp = this.#lostDownloads >= LOST_DOWNLOADS && this.replica.role.kind === 'restarting';
+      const givesUp = this.#lostDownloads >= LOST_DOWNLOADS && this.replica.role === 'restarting';
       return givesUp ? success(this.#pointWithoutIndex(remote, point.error.message)) : point;
     }
     try {
@@ -204,11 +209,11 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     }
   }
 
-  async #restartPoint(remoteLogs: RemoteLogs<Partition>, remote: RemoteLogState): Promise<Result<RestartPoint>> {
-    const { partition, role, settings } = this.replica;
-    const pointFrom = (from: number) => remoteLogs.restartPoint(partition, remote, from);
+  async #restartPoint(remoteLogs: RemoteLogs, remote: RemoteLogState): Promise<Result<RestartPoint>> {
+    const { options, role, settings } = this.replica;
+    const pointFrom = (from: number) => remoteLogs.restartPoint(options, remote, from);
     // After a lost index, the remote end serves as well.
-    if (this.#skip === undefined || role.kind !== 'follower' || !this.#mustRestart(remote) || this.#lostDownloads > 0)
+    if (this.#skip === undefined || role !== 'follower' || !this.#mustRestart(remote) || this.#lostDownloads > 0)
       return pointFrom(Infinity);
     const { leaderLocalStart } = this.#skip;
     if (leaderLocalStart !== undefined && settings.tiering?.startsAtRemoteEnd !== true)
@@ -216,7 +221,7 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     const last = await pointFrom(Infinity);
     // This replica may replace the leader, whose disk has the last copy of whatever the store has lost.
     const skipped = { from: leaderLocalStart ?? remote.startOffset, to: remote.endOffset };
-    if (!last.ok || (await remoteLogs.hasSegments(partition, remote, skipped))) return last;
+    if (!last.ok || (await remoteLogs.hasSegments(options, remote, skipped))) return last;
     if (leaderLocalStart !== undefined) return pointFrom(leaderLocalStart);
     return failure('KAFKA_STORAGE_ERROR', 'The object store does not list all segments, so the leader must send them.');
   }
@@ -245,11 +250,11 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
     quarantinesSegments: boolean,
   ): Promise<Result<void>> {
     const { replica } = this;
-    const { log, options, role, partition } = replica;
+    const { log, options, role, events } = replica;
     const facts = { ...options.topicPartition, logEndOffset: log.logEndOffset, remoteEndOffset: endOffset };
     invariant(endOffset <= remote.endOffset, 'a log restarts only within the committed remote log', facts);
     // An empty leader, as after a restore, discards nothing.
-    if (role.kind === 'follower' || log.sizeInBytes === 0)
+    if (role === 'follower' || log.sizeInBytes === 0)
       options.logger.info('restarting log at the end of a remote segment', facts);
     else
       options.logger.warn('leader log is behind the remote log or has diverged from it; restarting at its end', facts);
@@ -267,7 +272,7 @@ export class RemoteRecovery<Partition extends ReplicaOwner> {
       return success(undefined);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      if (!this.#isClosed) partition.diskFailed(error);
+      if (!this.#isClosed) events.onDiskError(error);
       return failure('KAFKA_STORAGE_ERROR', error.message);
     }
   }

@@ -25,7 +25,7 @@ export function createTieringReports({ clock, status, reader, hosted }: TieringP
     waitingReplicas: () =>
       [...hosted.all()].flatMap(({ topicPartition, tiering, role }) => {
         const message = tiering.recoveryStatus?.lastError;
-        return message === undefined ? [] : [{ topicPartition, message, isLeader: role.kind === 'restarting' }];
+        return message === undefined ? [] : [{ topicPartition, message, isLeader: role === 'restarting' }];
       }),
     localRetention(topicPartition) {
       const lookup = hosted.find(topicPartition, undefined);

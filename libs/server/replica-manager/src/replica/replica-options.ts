@@ -2,13 +2,11 @@ import type { MachineLookup, Offset, Uuid } from '@milena/model';
 import type { MissingRecords, PartitionLog, RemoteReader } from '@milena/log-store';
 import type { Clock, Logger, Timers } from '@milena/platform';
 import type { BrokerDirectory } from '../log-dirs/broker-directory';
-import type { RemoteLogs } from '../tiering/remote-logs';
 import type { NewProducersOptions } from './new-producers';
-import type { PartitionEvents } from './partition-events';
 import type { TopicSettings } from './topic-settings';
 
-/** Dependencies and initial state of a `Partition`. */
-export interface PartitionOptions<Partition> extends NewProducersOptions {
+/** Dependencies and initial state of a `LocalReplica`. */
+export interface ReplicaOptions extends NewProducersOptions {
   readonly topicId: Uuid;
   /** The log directory that holds the partition's log. */
   readonly directory: BrokerDirectory;
@@ -24,10 +22,8 @@ export interface PartitionOptions<Partition> extends NewProducersOptions {
   /** Whether the controller may fence this broker before its session expires. */
   readonly allowsFastFencing: () => boolean;
   /** Undefined on a broker without tiered storage. */
-  readonly remoteLogs: RemoteLogs<Partition> | undefined;
   readonly remoteReader: RemoteReader | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  readonly events: PartitionEvents<Partition>;
 }
