@@ -168,16 +168,16 @@ function checkCycles() {
     report(cycle[0] ?? '', `is part of an import cycle: ${cycle.join(' ')}`);
 }
 
-/** Rejects import cycles between the folders of a lib that has them in layers. The files beside them count as one folder. */
-function checkFolderCycles(sourceRoot: string) {
+/** Rejects import cycles between the directories of a lib that has them in layers. The files beside them count as one directory. */
+function checkDirectoryCycles(sourceRoot: string) {
   const edges = new Map<string, string[]>();
   for (const [path, targets] of relativeImports) {
     if (!path.startsWith(sourceRoot) || /\.spec\.ts$|\/testing\//.test(path)) continue;
-    const folder = dirname(path);
-    const others = targets.map((target) => dirname(target)).filter((other) => other !== folder);
-    edges.set(folder, [...(edges.get(folder) ?? []), ...others]);
+    const directory = dirname(path);
+    const others = targets.map((target) => dirname(target)).filter((other) => other !== directory);
+    edges.set(directory, [...(edges.get(directory) ?? []), ...others]);
   }
-  for (const cycle of findCycles(edges)) report(cycle[0] ?? '', `is part of a cycle of folders: ${cycle.join(' ')}`);
+  for (const cycle of findCycles(edges)) report(cycle[0] ?? '', `is part of a cycle of directories: ${cycle.join(' ')}`);
 }
 
 /** Follows re-exports to the declarations that a file exports. `names` limits the result; without it, all are returned. */
@@ -262,7 +262,7 @@ checkLibDirectories();
 checkDependencies();
 checkOutputDirectories();
 checkCycles();
-checkFolderCycles('libs/server/replica-manager/src/');
+checkDirectoryCycles('libs/server/replica-manager/src/');
 checkDocstrings();
 checkVocabulary();
 checkDecisionIndex();

@@ -4,7 +4,11 @@ import type { ErrorName, Offset } from '@milena/model';
 /** What can change the role of a replica. */
 export type ReplicaEvent =
   /** The metadata log has a new state of the partition, of which this broker is a replica. */
-  | { readonly kind: 'partition-changed'; readonly partition: PartitionState; readonly mirror: MirrorPartition | undefined }
+  | {
+      readonly kind: 'partition-changed';
+      readonly partition: PartitionState;
+      readonly mirror: MirrorPartition | undefined;
+    }
   /** The remote log or the topic's config has changed, in metadata in which the partition has `leaderEpoch`. */
   | { readonly kind: 'topic-changed'; readonly leaderEpoch: number }
   /** The log of a `restarting` replica continues the remote log. `markers` end the transactions whose markers it has lost. */

@@ -25,7 +25,9 @@ function replicaIn({ role, topic, log }: Setting): ModelReplica | undefined {
     hasMissingRecords: log === 'missing records',
     topicFirstLocalEpoch: topic.includes('mirror') ? ALL_EPOCHS_MIRRORED : undefined,
     isTiered,
-    remoteLog: isTiered ? { endOffset: offset(6), isContinued: role !== 'restarting', hasLostMarkers: false } : undefined,
+    remoteLog: isTiered
+      ? { endOffset: offset(6), isContinued: role !== 'restarting', hasLostMarkers: false }
+      : undefined,
   };
   replica.send(partitionChanged({ leader: role === 'follower' ? OTHER : SELF, epoch: EPOCH }));
   if (role === 'offline') replica.send({ kind: 'log-failed', error: new Error('EIO') });
@@ -47,7 +49,10 @@ function afterRemoteChange(change: Parameters<ModelReplica['changeRemoteLog']>[0
 }
 
 function afterRecovery(markers: readonly Buffer[]): Cause {
-  const cause = afterRemoteChange({ isContinued: true, hasLostMarkers: markers.length > 0 }, { kind: 'recovered', markers });
+  const cause = afterRemoteChange(
+    { isContinued: true, hasLostMarkers: markers.length > 0 },
+    { kind: 'recovered', markers },
+  );
   return (replica) => (replica.state.role === 'restarting' ? cause(replica) : undefined);
 }
 
@@ -100,7 +105,8 @@ function check(setting: Setting, cause: Cause, failAt: number, how: DiskFault['h
   const lines = replica.send(event);
   const failed = operations[failAt - 1];
   const isRepeatable = how === 'full' && (failed === 'apply-remote-log' || failed === 'append-markers');
-  const failsDirectory = setting.role === 'offline' || event.kind === 'log-failed' || (failed !== undefined && !isRepeatable);
+  const failsDirectory =
+    setting.role === 'offline' || event.kind === 'log-failed' || (failed !== undefined && !isRepeatable);
   const isOffline = failsDirectory || event.kind === 'directory-failed';
   const role = isOffline ? 'offline' : event.kind === 'closed' ? 'follower' : wantedRole(replica);
   const { state, leadsIn, announced, hasFailedDirectory } = replica;

@@ -206,7 +206,9 @@ function chooseRole(state: ReplicaState, facts: ReplicaFacts): ReplicaTransition
 function beginEpoch(state: ReplicaState, facts: ReplicaFacts, markers: readonly Buffer[]): ReplicaTransition {
   const next = (assigned: ReplicaState): ReplicaTransition =>
     precede({ kind: 'begin-leadership' }, appendLostMarkers({ ...assigned, role: 'leader' }, markers));
-  return facts.topicFirstLocalEpoch === ALL_EPOCHS_MIRRORED ? next(state) : onDisk(state, { kind: 'assign-epoch' }, next);
+  return facts.topicFirstLocalEpoch === ALL_EPOCHS_MIRRORED
+    ? next(state)
+    : onDisk(state, { kind: 'assign-epoch' }, next);
 }
 
 /**

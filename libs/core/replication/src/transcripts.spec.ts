@@ -34,7 +34,8 @@ function eventOf(command: string, args: Arguments): ReplicaEvent {
       leader: number('leader') ?? -1,
       epoch,
       isUnclean: args.has('unclean'),
-      truncation: truncateTo === undefined ? undefined : { leaderEpoch: number('in-epoch') ?? epoch, offset: truncateTo },
+      truncation:
+        truncateTo === undefined ? undefined : { leaderEpoch: number('in-epoch') ?? epoch, offset: truncateTo },
       missedEndOffset: number('missed-end'),
     }),
     'topic-changed': { kind: 'topic-changed', leaderEpoch: epoch },

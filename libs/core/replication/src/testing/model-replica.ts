@@ -23,9 +23,20 @@ interface PartitionFields {
 }
 
 /** Builds the event for a partition's new state. It has a mirror state if a mirror's field is given. */
-export function partitionChanged({ leader, epoch, isUnclean, truncation, missedEndOffset }: PartitionFields): ReplicaEvent {
+export function partitionChanged({
+  leader,
+  epoch,
+  isUnclean,
+  truncation,
+  missedEndOffset,
+}: PartitionFields): ReplicaEvent {
   const leaderRecoveryState = isUnclean === true ? 'RECOVERING' : 'RECOVERED';
-  const partition = { ...initialReplicaState(SELF).partition, leader, leaderEpoch: epoch, leaderRecoveryState } as const;
+  const partition = {
+    ...initialReplicaState(SELF).partition,
+    leader,
+    leaderEpoch: epoch,
+    leaderRecoveryState,
+  } as const;
   const mirror: MirrorPartition = {
     truncation: truncation && { leaderEpoch: truncation.leaderEpoch, offset: offset(truncation.offset) },
     missedEndOffset: offset(missedEndOffset ?? 0),
@@ -35,7 +46,11 @@ export function partitionChanged({ leader, epoch, isUnclean, truncation, missedE
     stop: undefined,
     cutover: undefined,
   };
-  return { kind: 'partition-changed', partition, mirror: (truncation ?? missedEndOffset) === undefined ? undefined : mirror };
+  return {
+    kind: 'partition-changed',
+    partition,
+    mirror: (truncation ?? missedEndOffset) === undefined ? undefined : mirror,
+  };
 }
 
 /** Executes the effects of `nextReplicaState` on a model of a log, and throws at one that would be unsafe. */
@@ -68,7 +83,10 @@ export class ModelReplica {
       const { state, effects } = nextReplicaState(this.state, next, this.facts);
       if (state.role !== this.state.role) lines.push(`${this.state.role} -> ${state.role}`);
       this.state = state;
-      invariant(effects.slice(0, -1).every(({ kind }) => kind !== 'run'), 'a disk operation must be the last effect');
+      invariant(
+        effects.slice(0, -1).every(({ kind }) => kind !== 'run'),
+        'a disk operation must be the last effect',
+      );
       for (const effect of effects) {
         const results = this.#execute(effect);
         const hasFailed = results.some((result) => 'error' in result && result.error !== undefined);
@@ -105,9 +123,15 @@ export class ModelReplica {
     invariant(leaderId === SELF, 'only the elected replica may lead');
     invariant(!hasMissingRecords, 'a leader must have all its records');
     invariant(remoteLog?.isContinued !== false, 'a leader must continue the remote log');
-    invariant((topicFirstLocalEpoch ?? logFirstLocalEpoch) === logFirstLocalEpoch, 'a leader must know its mirrored epochs');
+    invariant(
+      (topicFirstLocalEpoch ?? logFirstLocalEpoch) === logFirstLocalEpoch,
+      'a leader must know its mirrored epochs',
+    );
     const hasOwnEpochs = topicFirstLocalEpoch !== ALL_EPOCHS_MIRRORED;
-    invariant(hasOwnEpochs === (this.#assignedEpoch === leaderEpoch), 'every leader but a mirror must record its epoch');
+    invariant(
+      hasOwnEpochs === (this.#assignedEpoch === leaderEpoch),
+      'every leader but a mirror must record its epoch',
+    );
     this.leadsIn = leaderEpoch;
   }
 
@@ -129,13 +153,19 @@ export class ModelReplica {
         return change({ logFirstLocalEpoch: operation.firstLocalEpoch });
       case 'drop-missing-records':
         invariant(this.facts.allowsUncleanElection, 'only an unclean election may lose records');
-        invariant(this.state.partition.leaderRecoveryState === 'RECOVERING', 'only an unclean election may lose records');
+        invariant(
+          this.state.partition.leaderRecoveryState === 'RECOVERING',
+          'only an unclean election may lose records',
+        );
         return change({ hasMissingRecords: false });
       case 'truncate':
       case 'restart-log': {
         invariant(this.leadsIn === undefined, 'a leader must not truncate its log');
         const end = operation.kind === 'truncate' ? minOffset(logEndOffset, operation.offset) : operation.offset;
-        change({ logEndOffset: end, highWatermark: operation.kind === 'truncate' ? minOffset(highWatermark, end) : end });
+        change({
+          logEndOffset: end,
+          highWatermark: operation.kind === 'truncate' ? minOffset(highWatermark, end) : end,
+        });
         return this.changeRemoteLog(end < (remoteLog?.endOffset ?? 0) ? { isContinued: false } : {});
       }
       case 'apply-remote-log': {

@@ -64,7 +64,9 @@ export class Partition {
     });
     this.asLeader = new PartitionLeader(this.#replica);
     this.asFollower = new PartitionFollower(this.#replica);
-    this.tiering = new PartitionTiering(this.#replica, options.remoteLogs, (markers) => this.#leadAfterRestart(markers));
+    this.tiering = new PartitionTiering(this.#replica, options.remoteLogs, (markers) =>
+      this.#leadAfterRestart(markers),
+    );
     // Records that a previous incarnation left unsynced must not be acknowledged by the first fetch either.
     this.#replica.acknowledged.appended();
   }
@@ -312,7 +314,10 @@ export class Partition {
         return events.onFailed(effect.error);
       case 'run': {
         const result = this.#run(effect.operation);
-        return this.#handle({ kind: 'operation-ended', error: result.ok ? undefined : new Error(result.error.message) });
+        return this.#handle({
+          kind: 'operation-ended',
+          error: result.ok ? undefined : new Error(result.error.message),
+        });
       }
     }
   }

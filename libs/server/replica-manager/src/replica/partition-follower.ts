@@ -51,8 +51,7 @@ export class PartitionFollower {
       return this.#adoptOffsets(leader);
     });
     // A new replica restarts below a batch that contains its log start offset, and may then fail to write that batch.
-    if (!outcome.ok && replica.highWatermark > log.logEndOffset && replica.role === 'follower')
-      replica.truncated();
+    if (!outcome.ok && replica.highWatermark > log.logEndOffset && replica.role === 'follower') replica.truncated();
     if (replica.highWatermark > committed) replica.highWatermarkAdvanced();
     return records.length > 0 && !isTaken
       ? failure('KAFKA_STORAGE_ERROR', 'The disk of the log directory is full.')

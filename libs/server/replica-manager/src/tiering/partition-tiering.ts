@@ -199,8 +199,7 @@ export class PartitionTiering {
     );
     if (log.logStartOffset > logStartOffset) replica.events.onRecordsDeleted();
     if (!applied.ok || remoteLog === undefined) return;
-    if (this.finalLocalStart !== this.#reportedLocalStart)
-      replica.events.onFinalLocalStartChanged();
+    if (this.finalLocalStart !== this.#reportedLocalStart) replica.events.onFinalLocalStartChanged();
     this.#reportedLocalStart = this.finalLocalStart;
     this.#warnIfUnreachable(remoteLog);
     this.recover();
@@ -357,8 +356,7 @@ export class PartitionTiering {
   #uploadedEnd(): Offset {
     const { remoteLog } = this;
     const { log, settings } = this.replica;
-    const isReadable =
-      !this.#isClosed && this.remoteLogs?.mayApplyRetention === true && settings.tiering !== undefined;
+    const isReadable = !this.#isClosed && this.remoteLogs?.mayApplyRetention === true && settings.tiering !== undefined;
     if (!isReadable || remoteLog === undefined || !log.isTiered || !this.agreesWithRemoteLog) return ZERO_OFFSET;
     return remoteLog.startOffset <= log.logStartOffset ? remoteLog.endOffset : ZERO_OFFSET;
   }
