@@ -4,39 +4,48 @@ import { DiskError } from '@milena/platform';
 import { fetchAsync } from './disk-reads/read-batches';
 import { localLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
-import type { FetchedRecords, LogFetch, LogRead } from './partition-log-types';
-import { abortedTransactions, isRecent, locateRecords, readLog } from './query-log';
+import type { FailedFetch, FetchedRecords, LogFetch, LogRead, ReadyFetch } from './partition-log-types';
+import { abortedTransactions, findRecords, isRecent } from './query-log';
 import type { RemoteMiss, RemoteReader, TieredLog } from './remote-reads/remote-reader';
 
 const EMPTY = Buffer.alloc(0);
 /** How long `DeferredFetch.run` waits for the object store. */
 const REMOTE_WAIT_MS = 30_000;
 
-/** A fetch that needs I/O off the event loop. A disk read has not started, so that the caller can limit and order its reads. */
+/**
+ * What `PartitionLog.fetch` returns:
+ * - `ready`: the records, from the tail of the log or from the cache of the remote log.
+ * - `on-disk`: the records are before the tail. Their read has not started, so that the caller can limit and order its reads.
+ * - `remote`: the records are being downloaded. A caller that must not wait for them uses `watch` instead of `run`.
+ * - `failed`: the error.
+ */
+export type FetchAttempt<Records = Buffer | LazyBytes> =
+  | ReadyFetch<Records>
+  | (DeferredFetch<Records> & { readonly kind: 'on-disk' })
+  | (DeferredFetch<Records> & RemoteMiss)
+  | FailedFetch;
+
+/** A fetch that needs I/O off the event loop. */
 export interface DeferredFetch<Records = Buffer | LazyBytes> {
-  /** Set if the records are in the object store. A caller that must not wait for them uses this instead of `run`. */
-  readonly remote?: RemoteMiss;
+  readonly kind: 'on-disk' | 'remote';
   /** Reads the records. `limits` replace those of the fetch. Never rejects. */
   run(limits?: Pick<LogRead, 'maxBytes' | 'minOneBatch'>): Promise<Result<FetchedRecords<Records>>>;
 }
 
-/** What `PartitionLog.fetch` returns: the result, or the means to get it. */
-export type FetchAttempt<Records = Buffer | LazyBytes> = Result<FetchedRecords<Records>> | DeferredFetch<Records>;
-
-/** Whether `PartitionLog.fetch` could not provide the records at once. */
-export function isDeferred<Records>(attempt: FetchAttempt<Records>): attempt is DeferredFetch<Records> {
-  return 'run' in attempt;
+/** Converts a fetch that needs no I/O to the type that `DeferredFetch.run` resolves to. */
+export function fetchResult<Records>(attempt: ReadyFetch<Records> | FailedFetch): Result<FetchedRecords<Records>> {
+  return attempt.kind === 'ready' ? success(attempt) : { ok: false, error: attempt.error };
 }
 
 /** Returns the result of a fetch, for a caller that can wait for it. */
 export async function awaitFetch<Records>(attempt: FetchAttempt<Records>): Promise<Result<FetchedRecords<Records>>> {
-  return isDeferred(attempt) ? attempt.run() : attempt;
+  return attempt.kind === 'ready' || attempt.kind === 'failed' ? fetchResult(attempt) : attempt.run();
 }
 
 /** Implements `PartitionLog.fetch`. `owner` is the `PartitionLog` of `log`. */
 export function fetchRecords(log: LogState, read: LogFetch, owner: TieredLog): FetchAttempt {
   const { unusable } = owner;
-  if (unusable !== undefined) return unusable;
+  if (unusable !== undefined) return { kind: 'failed', error: unusable.error };
   const reader = log.remoteReader;
   if (reader !== undefined && read.from < localLogStartOffset(log) && read.from >= log.logStartOffset)
     return fetchRemote(log, read, { owner, reader });
@@ -52,8 +61,8 @@ export async function fetchUntil(
 ): Promise<Result<FetchedRecords>> {
   for (;;) {
     const attempt = fetchRecords(log, read, owner);
-    if (!isDeferred(attempt) || attempt.remote === undefined) return awaitFetch(attempt);
-    const waited = await attempt.remote.wait(deadlineMs);
+    if (attempt.kind !== 'remote') return awaitFetch(attempt);
+    const waited = await attempt.wait(deadlineMs);
     if (!waited.ok) return waited;
   }
 }
@@ -63,15 +72,16 @@ function fetchRemote(
   read: LogFetch,
   { owner, reader }: { readonly owner: TieredLog; readonly reader: RemoteReader },
 ): FetchAttempt {
-  if (read.from >= read.upTo) return success({ records: EMPTY, nextOffset: read.from });
+  if (read.from >= read.upTo) return { kind: 'ready', records: EMPTY, nextOffset: read.from };
   const found = reader.read(owner, read);
-  if ('ok' in found) {
-    const isGap = found.ok && found.value.records.length === 0 && found.value.nextOffset > read.from;
-    if (!isGap || found.value.nextOffset >= read.upTo) return found;
-    return fetchRecords(log, { ...read, from: found.value.nextOffset }, owner);
+  if (found.kind === 'failed') return found;
+  if (found.kind === 'ready') {
+    const { records, nextOffset } = found;
+    const isGap = records.length === 0 && nextOffset > read.from;
+    return isGap && nextOffset < read.upTo ? fetchRecords(log, { ...read, from: nextOffset }, owner) : found;
   }
   return {
-    remote: found,
+    ...found,
     async run(limits) {
       const deadlineMs = log.options.clock.monotonicMs() + REMOTE_WAIT_MS;
       const result = await fetchUntil(log, { ...read, ...limits, allocate: Buffer.allocUnsafe }, owner, deadlineMs);
@@ -82,21 +92,25 @@ function fetchRemote(
   };
 }
 
-function fetchTail(log: LogState, read: LogFetch): Result<FetchedRecords> {
+/** Reads on the event loop, which is meant for the tail of the log. */
+export function fetchTail(log: LogState, read: LogFetch): ReadyFetch | FailedFetch {
   try {
-    const found = read.readNowMax === undefined ? readLog(log, read) : locateRecords(log, read, read.readNowMax);
-    if (!found.ok || read.listsAborted !== true || found.value.records.length === 0) return found;
+    const found = findRecords(log, read);
+    if (!found.ok) return { kind: 'failed', error: found.error };
+    if (found.value === undefined) return { kind: 'ready', records: EMPTY, nextOffset: read.from };
     const { records, nextOffset } = found.value;
-    return success({ records, nextOffset, abortedTransactions: abortedTransactions(log, read.from, nextOffset) });
+    if (read.listsAborted !== true || records.length === 0) return { kind: 'ready', records, nextOffset };
+    return { kind: 'ready', records, nextOffset, abortedTransactions: abortedTransactions(log, read.from, nextOffset) };
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
-    return failure('KAFKA_STORAGE_ERROR', error.message);
+    return { kind: 'failed', error: { code: 'KAFKA_STORAGE_ERROR', message: error.message } };
   }
 }
 
-function deferToDisk(log: LogState, read: LogFetch, owner: TieredLog): DeferredFetch {
+function deferToDisk(log: LogState, read: LogFetch, owner: TieredLog): FetchAttempt {
   // The caller's memory is valid only during its call.
   return {
+    kind: 'on-disk',
     run: async (limits) => owner.unusable ?? fetchAsync(log, { ...read, ...limits, allocate: Buffer.allocUnsafe }),
   };
 }

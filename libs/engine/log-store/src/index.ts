@@ -1,16 +1,18 @@
 export { DEFAULT_LOG_CONFIG, type LogConfig } from './log-config';
 export type {
+  FailedFetch,
   FetchedRecords,
   LogAppend,
   LogFetch,
   LogRead,
   LogReadResult,
+  ReadyFetch,
   TimestampedOffset,
 } from './partition-log-types';
 export type { CleanablePart } from './compaction/cleanable-part';
 export type { Compaction } from './compaction/compaction-request';
 export type { AbortedTransaction } from './segments/transaction-index';
-export { awaitFetch, isDeferred, type DeferredFetch } from './fetch-records';
+export { awaitFetch, fetchResult, type DeferredFetch, type FetchAttempt } from './fetch-records';
 export { openPartitionLog } from './open-partition-log';
 export type { RecoveryRules } from './recovery-rules';
 export type { LogDirectory } from './directory/log-directory';

@@ -1,5 +1,5 @@
 import type { LazyBytes } from '@milena/bytes';
-import type { Offset, TimestampMs, TopicPartition, Uuid } from '@milena/model';
+import type { Failure, Offset, TimestampMs, TopicPartition, Uuid } from '@milena/model';
 import type { Clock, Disk, Logger } from '@milena/platform';
 import type { DiskReads } from './disk-reads/disk-reads';
 import type { LogConfig } from './log-config';
@@ -124,6 +124,17 @@ export interface FetchedRecords<Records = Buffer | LazyBytes> {
   readonly nextOffset: Offset;
   /** The aborted transactions with records in `records`, if the fetch requested them. */
   readonly abortedTransactions?: readonly AbortedTransaction[];
+}
+
+/** The `FetchAttempt` of records that needed no wait. */
+export interface ReadyFetch<Records = Buffer | LazyBytes> extends FetchedRecords<Records> {
+  readonly kind: 'ready';
+}
+
+/** The `FetchAttempt` of a fetch that failed at once. */
+export interface FailedFetch {
+  readonly kind: 'failed';
+  readonly error: Failure;
 }
 
 /** The result of a timestamp lookup. `leaderEpoch` is -1 if unknown. */

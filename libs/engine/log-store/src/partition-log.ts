@@ -33,7 +33,7 @@ import type {
   TimestampedOffset,
 } from './partition-log-types';
 import { abortedTransactions, offsetForTimestamp, offsetOfMaxTimestamp, readLog } from './query-log';
-import type { RemoteReader } from './remote-reads/remote-reader';
+import type { RemoteReader, TieredLog } from './remote-reads/remote-reader';
 import { maxTimestampOf, searchByTime, searchMaxTimestamp } from './remote-reads/search-remote';
 import { rollLog } from './roll-log';
 import type { AbortedTransaction } from './segments/transaction-index';
@@ -209,7 +209,7 @@ export class PartitionLog {
   }
 
   /** The KAFKA_STORAGE_ERROR that methods return because the log has failed or is closed; otherwise undefined. */
-  get unusable(): Result<never> | undefined {
+  get unusable(): TieredLog['unusable'] {
     if (this.failure !== undefined) return failure('KAFKA_STORAGE_ERROR', this.failure.message);
     return this.#isClosed ? failure('KAFKA_STORAGE_ERROR', `the log in ${this.dir} is closed`) : undefined;
   }
@@ -271,10 +271,10 @@ export class PartitionLog {
   /**
    * Reads complete batches from one segment: the entry point for every reader in a running broker (decision 64).
    *
-   * The tail of the log, which this process wrote within `tailMs` and `tailBytes`, is read at once. For older records it
-   * returns a `DeferredFetch`, which reads off the event loop and verifies every batch: its result ends before a corrupt
-   * batch, and a corrupt leader epoch is corrected from the leader epoch cache. Records below the local log start offset
-   * come from `remoteReader`: at once if it has them cached, otherwise deferred.
+   * The tail of the log, which this process wrote within `tailMs` and `tailBytes`, is `ready` at once. Older records are
+   * `on-disk`. Their read runs off the event loop and verifies every batch: its result ends before a corrupt batch, and a
+   * corrupt leader epoch is corrected from the leader epoch cache. Records below the local log start offset come from
+   * `remoteReader`: `ready` if it has them cached, otherwise `remote`.
    *
    * Errors: OFFSET_OUT_OF_RANGE outside [log start offset, log end offset], CORRUPT_MESSAGE if the first batch is
    * corrupt, KAFKA_STORAGE_ERROR. Reading `LazyBytes` throws DiskError if the records have been deleted or truncated.

@@ -6,7 +6,7 @@ import { findByTimestamp, findMaxTimestamp, type FoundRecord } from './find-by-t
 import type { LogSegment } from './segments/log-segment';
 import { localLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
-import type { FetchedRecords, LogRead, LogReadResult, TimestampedOffset } from './partition-log-types';
+import type { FetchedRecords, LogFetch, LogRead, LogReadResult, TimestampedOffset } from './partition-log-types';
 import { locateInSegment, readSegment } from './segments/read-segment';
 import type { AbortedTransaction } from './segments/transaction-index';
 
@@ -78,9 +78,11 @@ export function readLog(log: LogState, read: LogRead): Result<LogReadResult> {
   return found.ok ? success(found.value ?? { records: EMPTY, nextOffset: read.from }) : found;
 }
 
-/** Finds batches, and reads them only when they are needed if they exceed `readNowMax` bytes. */
-export function locateRecords(log: LogState, read: LogRead, readNowMax: number): Result<FetchedRecords> {
-  const found = readable(log, read, (segment, wanted) => {
+/** Finds the batches of a fetch, if there are any. If they exceed `readNowMax` bytes, they are read only when needed. */
+export function findRecords(log: LogState, read: LogFetch): Result<FetchedRecords | undefined> {
+  const { readNowMax } = read;
+  if (readNowMax === undefined) return readable(log, read, readSegment);
+  return readable(log, read, (segment, wanted) => {
     const view = viewOf(log, segment);
     return locateInSegment(
       segment,
@@ -89,7 +91,6 @@ export function locateRecords(log: LogState, read: LogRead, readNowMax: number):
       (start, length) => new LazyRecords(log, view, { start, length }),
     );
   });
-  return found.ok ? success(found.value ?? { records: EMPTY, nextOffset: read.from }) : found;
 }
 
 /** Implements `PartitionLog.abortedTransactions`: returns the aborted transactions with records in [from, upTo). */

@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { isDeferred, type AbortedTransaction, type PartitionLog } from '@milena/log-store';
+import { fetchResult, type AbortedTransaction, type PartitionLog } from '@milena/log-store';
 import { failure, NO_PRODUCER_ID, success, type LogEntry, type Offset, type Result } from '@milena/model';
 import {
   batchesOf,
@@ -38,7 +38,7 @@ export async function readRecordChunk(log: PartitionLog, range: ChunkRange): Pro
   const { upTo, isStable = false } = range;
   const from = range.from < log.logStartOffset ? log.logStartOffset : range.from;
   const attempt = log.fetch({ from, upTo, maxBytes: CHUNK_BYTES, minOneBatch: true, listsAborted: isStable });
-  const read = isDeferred(attempt) ? await attempt.run() : attempt;
+  const read = attempt.kind === 'ready' || attempt.kind === 'failed' ? fetchResult(attempt) : await attempt.run();
   if (!read.ok) return read;
   const { records, nextOffset, abortedTransactions: aborted = [] } = read.value;
   const entries: LogEntry[] = [];

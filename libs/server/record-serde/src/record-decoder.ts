@@ -24,8 +24,8 @@ const FORMATS = { AVRO: 'avro', PROTOBUF: 'protobuf', JSON: 'json-schema' } as c
 /** The failures which show that a subject does not exist. After any other, that is unknown. */
 const ABSENT: readonly ErrorName[] = ['RESOURCE_NOT_FOUND', 'LISTENER_NOT_FOUND'];
 const PARTS = ['key', 'value'] as const;
-/** The error of a payload that the engine left for another call. It is never the first payload, and is never returned. */
-const POSTPONED = 'postponed';
+/** The outcome of a payload that the engine left for another call. The first payload of a call is never postponed. */
+const POSTPONED = Symbol('postponed');
 
 /**
  * How keys or values are decoded. `auto` detects the wire format, integer keys and internal topics. `registry` requires
@@ -65,6 +65,8 @@ interface Job {
 
 type Plan = Job | DecodedData | undefined;
 
+type Outcome = DecodedData | typeof POSTPONED;
+
 /** The jobs of one step that need the same schema, with the index of each job's record. */
 type Group = [Job & { readonly index: number }, ...(Job & { readonly index: number })[]];
 
@@ -98,9 +100,12 @@ export class RecordDecoder {
       if (first >= count || (isSpent && first > 0)) return decoded.slice(0, Math.min(first, count));
       const results = await this.#run(topic, jobs);
       for (const [position, { index, part }] of jobs.entries()) {
-        decoded[index] = { ...decoded[index], [part]: results[position] };
-        characters += results[position]?.json?.length ?? 0;
-        if (results[position]?.error === POSTPONED) count = Math.min(count, index);
+        const result = results[position];
+        if (result === POSTPONED) count = Math.min(count, index);
+        else {
+          decoded[index] = { ...decoded[index], [part]: result };
+          characters += result?.json?.length ?? 0;
+        }
       }
     }
     return decoded.slice(0, count);
@@ -145,7 +150,7 @@ export class RecordDecoder {
     return { key: planOf('key'), value: planOf('value') };
   }
 
-  async #run(topic: string, jobs: Group): Promise<(DecodedData | undefined)[]> {
+  async #run(topic: string, jobs: Group): Promise<(Outcome | undefined)[]> {
     const [{ part }] = jobs;
     const format = this.options[part];
     if (typeof format === 'object') return this.#decodeWithGivenSchema(format, jobs);
@@ -157,18 +162,18 @@ export class RecordDecoder {
       : undefined;
     const framed = jobs.filter((job) => subject?.ok !== false || !isAmbiguous(job));
     const results = await this.#decodeFrames(framed.flatMap(({ frame }) => frame ?? []));
-    const byJob = new Map(framed.map((job, position) => [job, results[position]]));
+    const byJob = new Map<Job, Outcome | undefined>(framed.map((job, position) => [job, results[position]]));
     const hasNoSubject = subject?.ok === false && ABSENT.includes(subject.error.code);
     return jobs.map((job) => {
       const result = byJob.get(job);
       if (result === undefined) return hasNoSubject ? guess(part, job.bytes) : undefined;
-      const isBinary = hasFailed(result) && (result.schemaId ?? 0) > PLAUSIBLE_ID_MAX;
+      const isBinary = result !== POSTPONED && hasFailed(result) && (result.schemaId ?? 0) > PLAUSIBLE_ID_MAX;
       return isBinary && format === 'auto' && !job.frame?.isInHeader ? undefined : result;
     });
   }
 
   /** Decodes frames that name the same schema. */
-  async #decodeFrames(frames: readonly Frame[]): Promise<DecodedData[]> {
+  async #decodeFrames(frames: readonly Frame[]): Promise<Outcome[]> {
     const locator = frames[0]?.locator;
     if (locator === undefined) return [];
     const name = 'id' in locator ? { schemaId: locator.id } : { schemaGuid: locator.guid };
@@ -177,12 +182,12 @@ export class RecordDecoder {
     const results = found.ok
       ? await this.#decodePayloads(found.value, payloads, { framing: 'confluent', messageName: undefined })
       : payloads.map((payload) => undecoded(payload, found.error.message));
-    return results.map((result) => ({ ...result, ...name }));
+    return results.map((result) => (result === POSTPONED ? result : { ...result, ...name }));
   }
 
   /** Plain Avro can begin like the wire format, so what fails without its "schema id" is tried again with it. */
-  async #decodeWithGivenSchema({ schema, messageName }: GivenSchema, jobs: readonly Job[]): Promise<DecodedData[]> {
-    const byJob = new Map<Job, DecodedData | undefined>();
+  async #decodeWithGivenSchema({ schema, messageName }: GivenSchema, jobs: readonly Job[]): Promise<Outcome[]> {
+    const byJob = new Map<Job, Outcome | undefined>();
     for (const framing of ['confluent', 'plain'] as const) {
       const tried = jobs.filter((job) => (framing === 'plain' ? hasFailed(byJob.get(job)) : job.frame !== undefined));
       const payloads = tried.map(({ frame, bytes }) => (framing === 'plain' ? bytes : (frame?.payload ?? bytes)));
@@ -193,7 +198,7 @@ export class RecordDecoder {
     return jobs.flatMap((job) => byJob.get(job) ?? []);
   }
 
-  async #decodePayloads(schema: ResolvedSchema, payloads: Buffer[], options: PayloadOptions): Promise<DecodedData[]> {
+  async #decodePayloads(schema: ResolvedSchema, payloads: Buffer[], options: PayloadOptions): Promise<Outcome[]> {
     const { type, text, imports } = schema;
     const call =
       payloads.length === 0
@@ -201,8 +206,7 @@ export class RecordDecoder {
         : await this.options.engine.decode({ type, text, imports }, payloads, options);
     return payloads.map((payload, position) => {
       const result: Result<DecodedPayload> | undefined = call.ok ? call.value[position] : call;
-      if (call.ok && result?.ok === false && result.error.code === 'THROTTLING_QUOTA_EXCEEDED')
-        return { format: 'none', error: POSTPONED };
+      if (call.ok && result?.ok === false && result.error.code === 'THROTTLING_QUOTA_EXCEEDED') return POSTPONED;
       if (result?.ok !== true) return undecoded(payload, result?.error.message ?? '');
       const { json, typeName } = result.value;
       return { format: FORMATS[type], json, ...(typeName !== '' && { typeName }) };
@@ -214,8 +218,8 @@ function isJob(plan: Plan): plan is Job {
   return plan !== undefined && 'part' in plan;
 }
 
-function hasFailed(data: DecodedData | undefined): boolean {
-  return data === undefined || (data.error !== undefined && data.error !== POSTPONED);
+function hasFailed(outcome: Outcome | undefined): boolean {
+  return outcome === undefined || (outcome !== POSTPONED && outcome.error !== undefined);
 }
 
 function undecoded(payload: Buffer, error: string): DecodedData {

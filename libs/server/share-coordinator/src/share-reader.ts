@@ -1,5 +1,5 @@
 import { isAborted } from '@milena/coordinator-runtime';
-import { isDeferred, type DeferredFetch, type FetchedRecords, type LogFetch } from '@milena/log-store';
+import type { DeferredFetch, FetchedRecords, LogFetch } from '@milena/log-store';
 import { success, type Offset, type Result } from '@milena/model';
 import type { Timer, Timers } from '@milena/platform';
 import { batchesOf } from '@milena/record-batch';
@@ -51,7 +51,8 @@ export class ShareReader {
    */
   read(range: ShareRange): Result<ShareRead> {
     const attempt = this.options.partition.log.fetch(this.#logRead(range));
-    if (!isDeferred(attempt)) return toShareRead(attempt);
+    if (attempt.kind === 'ready') return success(toShareRead(attempt));
+    if (attempt.kind === 'failed') return { ok: false, error: attempt.error };
     const buffered = this.#takeBuffered(range);
     if (buffered === undefined && !this.#isReading) void this.#fill(range, attempt);
     return buffered ?? success(NOTHING);
@@ -86,7 +87,7 @@ export class ShareReader {
     const read = await deferred.run({ maxBytes: READ_BYTES, minOneBatch: true });
     this.#isReading = false;
     if (this.#isClosed) return;
-    this.#buffered = { range, result: toShareRead(read) };
+    this.#buffered = { range, result: read.ok ? success(toShareRead(read.value)) : read };
     this.#expiry = timers.after(BUFFERED_MS, () => this.#drop());
     onRead();
   }
@@ -97,16 +98,14 @@ export class ShareReader {
   }
 }
 
-function toShareRead(read: Result<FetchedRecords<Buffer>>): Result<ShareRead> {
-  if (!read.ok) return read;
-  const { records, abortedTransactions: aborted = [] } = read.value;
+function toShareRead({ records, abortedTransactions: aborted = [] }: FetchedRecords<Buffer>): ShareRead {
   const batches = [...batchesOf(records)].map(({ header }) => ({
     firstOffset: header.baseOffset,
     lastOffset: header.lastOffset,
     isSkipped: header.isControl || isAborted(header, aborted),
     bytes: header.sizeInBytes,
   }));
-  return success({ records, batches });
+  return { records, batches };
 }
 
 /** Returns the batches from offset `from` on that fit into `bytesMax`; the first one even if it is larger. */

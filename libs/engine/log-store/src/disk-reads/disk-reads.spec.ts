@@ -3,7 +3,6 @@ import { producerId, timestampMs } from '@milena/model';
 import { createMemoryDisk, createVirtualTime } from '@milena/platform/testing';
 import { batchesOf, encodeTransactionMarker } from '@milena/record-batch';
 import fc from 'fast-check';
-import { isDeferred } from '../fetch-records';
 import type { PartitionLog } from '../partition-log';
 import { compact } from '../testing/keyed-log';
 import {
@@ -32,7 +31,7 @@ const rest = (log: PartitionLog, from = 0) => ({
   minOneBatch: true,
 });
 
-const isInTail = (log: PartitionLog, from: number) => !isDeferred(log.fetch(rest(log, from)));
+const isInTail = (log: PartitionLog, from: number) => log.fetch(rest(log, from)).kind !== 'on-disk';
 
 /** Each read of a memory disk takes a few microtasks, so a delay in microtasks selects a point within a log read. */
 async function microtasks(count: number): Promise<void> {

@@ -1,5 +1,5 @@
 import type { Failure, Offset, RemoteLogState, Result, TopicPartition, Uuid } from '@milena/model';
-import type { FetchedRecords, LogFetch } from '../partition-log-types';
+import type { FailedFetch, LogFetch, ReadyFetch } from '../partition-log-types';
 
 /** What a `RemoteReader` knows about the local log whose older records it reads. */
 export interface TieredLog {
@@ -8,11 +8,12 @@ export interface TieredLog {
   readonly localLogStartOffset: Offset;
   readonly truncations: number;
   /** The error of every read from a log that has failed or is closed. */
-  readonly unusable: Result<never> | undefined;
+  readonly unusable: { readonly ok: false; readonly error: Failure } | undefined;
 }
 
 /** Records that are not in the cache of a `RemoteReader`. Their download has been requested, and needs no caller. */
 export interface RemoteMiss {
+  readonly kind: 'remote';
   /** Why the last download of the records failed. It is set until a retry has succeeded. */
   readonly failure: Failure | undefined;
   /** Calls `onEnded` once, and never synchronously, when a download of the records has succeeded or failed. */
@@ -41,7 +42,7 @@ export interface RemoteReader {
    * Returns cached records. A result without records whose `nextOffset` is above `read.from` has crossed a gap that
    * compaction left.
    */
-  read(log: TieredLog, read: LogFetch): Result<FetchedRecords> | RemoteMiss;
+  read(log: TieredLog, read: LogFetch): ReadyFetch | RemoteMiss | FailedFetch;
   /** Returns an offset below which no record from `from` on has at least `timestamp`; the remote end if none has. */
   olderUntil(log: TieredLog, timestamp: number, search: RemoteSearch): Promise<Result<Offset>>;
   /**

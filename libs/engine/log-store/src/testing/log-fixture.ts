@@ -15,7 +15,7 @@ import { openPartitionLog } from '../open-partition-log';
 import type { FetchedRecords, LogRead, PartitionLogOptions } from '../partition-log-types';
 import { segmentFileName } from '../segments/segment-files';
 import { fetchAsync } from '../disk-reads/read-batches';
-import { locateRecords } from '../query-log';
+import { fetchResult, fetchTail } from '../fetch-records';
 import type { PartitionLog } from '../partition-log';
 
 /** Partition directory of the log under test. */
@@ -151,5 +151,5 @@ export function fetchForClient(log: PartitionLog, read: LogRead, listsAborted: b
 
 /** Finds batches as a consumer's fetch does in the tail of a log, also before it. */
 export function locate(log: PartitionLog, read: LogRead, readNowMax: number) {
-  return locateRecords(log['log'], read, readNowMax);
+  return fetchResult(fetchTail(log['log'], { ...read, readNowMax }));
 }

@@ -19,6 +19,7 @@ export interface BlockSlice {
 
 /** Consecutive verified chunks of one segment, which one request downloaded: the unit that is cached and evicted. */
 export class Block {
+  readonly kind = 'downloaded';
   readonly segmentName: string;
   readonly baseOffset: Offset;
   readonly endOffset: Offset;

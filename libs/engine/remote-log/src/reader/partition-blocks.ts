@@ -40,14 +40,22 @@ export interface LoadFacts {
   readonly startMs: number;
 }
 
+/**
+ * The state of the block with an offset: `absent` -> `requested` -> `downloading` -> `downloaded` or `failed`. A block is
+ * `absent` again after its eviction, or if its load ends without a download. A retry makes a `failed` block `requested`.
+ */
+type BlockState = { readonly kind: 'absent' | 'failed' } | LoadingBlock | Block;
+
+/** A block that is `requested` covers only the requested offset, because the index has not been read yet. */
+type LoadingBlock = OffsetRange &
+  ({ readonly kind: 'requested' } | { readonly kind: 'downloading'; readonly length: number });
+
 /** The download of one block. */
 interface Load {
   readonly from: Offset;
   /** The size to download; at least one chunk is. */
   readonly bytesMax: number;
-  /** The offsets and the size of the block. Until the index has been read, only the offset `from`, and no size. */
-  range: OffsetRange;
-  bytes?: number;
+  block: LoadingBlock;
   isAwaited: boolean;
   requestedAtMs: number;
 }
@@ -85,6 +93,7 @@ export class PartitionBlocks {
     this.#request(at);
     const failed = this.failures.at(at);
     return {
+      kind: 'remote',
       failure: failed && this.toFailure(failed.error).error,
       watch: (onEnded) => this.#watch({ at, onEnded }),
       wait: (deadlineMs) => this.#wait(at, deadlineMs),
@@ -107,15 +116,11 @@ export class PartitionBlocks {
     if (following !== undefined) following.earlierBytes = sequentialBytes;
     else this.#arriving = { at: block.endOffset, sequentialBytes };
     for (let at = block.endOffset, bytes = 0; bytes < windowBytes && at < log.localLogStartOffset;) {
-      const next = this.#blockAt(at) ?? this.#loadAt(at);
-      if (next === undefined) {
-        if (queue.isBelow(1 / 2) && this.failures.at(at) === undefined) this.#start(at, requestBytes, false);
-        return;
-      }
-      const length = next instanceof Block ? next.length : next.bytes;
-      if (length === undefined) return;
-      bytes += length;
-      at = (next instanceof Block ? next : next.range).endOffset;
+      const next = this.#stateAt(at);
+      if (next.kind === 'absent' && queue.isBelow(1 / 2)) this.#start(at, requestBytes, false);
+      if (next.kind !== 'downloading' && next.kind !== 'downloaded') return;
+      bytes += next.length;
+      at = next.endOffset;
     }
   }
 
@@ -126,15 +131,20 @@ export class PartitionBlocks {
     this.#wake(() => true);
   }
 
+  #stateAt(at: Offset): BlockState {
+    const block = this.#blockAt(at) ?? this.#loadAt(at)?.block;
+    return block ?? { kind: this.failures.at(at) === undefined ? 'absent' : 'failed' };
+  }
+
   #blockAt(at: Offset): Block | undefined {
     for (const block of this.#blocks) if (covers(block, at)) return block;
     return undefined;
   }
 
-  /** Prefers a load that knows its range, because another one for the same offset ends without a download. */
+  /** Prefers a load that is `downloading`, because another one for the same offset ends without a download. */
   #loadAt(at: Offset): Load | undefined {
     let found: Load | undefined;
-    for (const load of this.#loads) if (covers(load.range, at) && found?.bytes === undefined) found = load;
+    for (const load of this.#loads) if (covers(load.block, at) && found?.block.kind !== 'downloading') found = load;
     return found;
   }
 
@@ -153,7 +163,8 @@ export class PartitionBlocks {
 
   #start(from: Offset, bytesMax: number, isAwaited: boolean): void {
     const requestedAtMs = this.options.clock.monotonicMs();
-    const load = { from, bytesMax, range: oneOffset(from), isAwaited, requestedAtMs, run: () => this.#run(load) };
+    const block: LoadingBlock = { kind: 'requested', ...oneOffset(from) };
+    const load = { from, bytesMax, block, isAwaited, requestedAtMs, run: () => this.#run(load) };
     this.#loads.add(load);
     this.options.queue.add(load);
   }
@@ -186,9 +197,9 @@ export class PartitionBlocks {
     const spare = load.bytesMax > 0 ? cache.tryReserveSpare(lengthOf(chunks)) : undefined;
     if (spare === undefined && !load.isAwaited) return undefined;
     if (spare === undefined) chunks = chunks.slice(0, 1);
-    load.range = rangeOf(chunks);
-    load.bytes = lengthOf(chunks);
-    const reservation = spare ?? (await cache.reserve(load.bytes));
+    const length = lengthOf(chunks);
+    load.block = { kind: 'downloading', ...rangeOf(chunks), length };
+    const reservation = spare ?? (await cache.reserve(length));
     const read = await readChunks(access, segment.value.name, chunks);
     if (!read.ok || this.#isClosed) {
       cache.release(reservation);
@@ -213,7 +224,7 @@ export class PartitionBlocks {
       if (!isFirst && (bytes > bytesMax || chunk.baseOffset >= this.options.log.localLogStartOffset)) break;
       if (this.#blockAt(chunk.baseOffset) !== undefined) break;
       const other = this.#loadAt(chunk.baseOffset);
-      if (other?.bytes !== undefined) {
+      if (other?.block.kind === 'downloading') {
         other.isAwaited ||= isFirst && isAwaited;
         break;
       }

@@ -1,9 +1,9 @@
 import { MalformedInput } from '@milena/bytes';
-import type { FetchedRecords, LogFetch, RemoteMiss, RemoteSearch } from '@milena/log-store';
-import { failure, success, type Offset, type Result } from '@milena/model';
+import type { FailedFetch, LogFetch, ReadyFetch, RemoteMiss, RemoteSearch } from '@milena/log-store';
+import { failure, type Offset, type Result } from '@milena/model';
 import { objectKey } from '../format/object-keys';
 import { corruptObject } from '../remote-result';
-import { Block } from './block';
+import type { Block } from './block';
 import { BlockRecords, type BlockSource } from './block-records';
 import { PartitionBlocks, timedOut, type PartitionBlocksOptions } from './partition-blocks';
 import type { ReadResult, RemoteCatalog } from './remote-catalog';
@@ -38,13 +38,13 @@ export class PartitionReader {
   }
 
   /** Implements `RemoteReader.read`. */
-  read(read: LogFetch): Result<FetchedRecords> | RemoteMiss {
+  read(read: LogFetch): ReadyFetch | RemoteMiss | FailedFetch {
     const gapEnd = this.#gaps.size === 0 ? undefined : this.#gaps.get(gapKey(read));
-    if (gapEnd !== undefined) return success({ records: EMPTY, nextOffset: gapEnd });
+    if (gapEnd !== undefined) return { kind: 'ready', records: EMPTY, nextOffset: gapEnd };
     const block = this.blocks.get(read.from);
-    if (!(block instanceof Block)) return block;
+    if (block.kind === 'remote') return block;
     try {
-      return success(this.#readIn(block, read));
+      return this.#readIn(block, read);
     } catch (error) {
       if (!(error instanceof MalformedInput)) throw error;
       const corrupt = corruptObject(objectKey(this.options.access.partition, block.segmentName, 'log'), error.message);
@@ -54,7 +54,7 @@ export class PartitionReader {
         { from: read.from, bytes: 0, startMs: this.options.tracer.nowMs() },
       );
       this.options.cache.evict(block);
-      return this.blocks.toFailure(corrupt.error);
+      return { kind: 'failed', error: this.blocks.toFailure(corrupt.error).error };
     }
   }
 
@@ -95,25 +95,25 @@ export class PartitionReader {
     for (const end of this.#searches) end(failure('KAFKA_STORAGE_ERROR', 'the log was closed or truncated'));
   }
 
-  #readIn(block: Block, read: LogFetch): FetchedRecords {
+  #readIn(block: Block, read: LogFetch): ReadyFetch {
     const slice = block.slice(read);
     if (slice === undefined) {
       if (this.#gaps.size >= GAPS_MAX) this.#gaps.clear();
       this.#gaps.set(gapKey(read), block.endOffset);
       block.sentUpTo(block.end);
-      return { records: EMPTY, nextOffset: block.endOffset };
+      return { kind: 'ready', records: EMPTY, nextOffset: block.endOffset };
     }
     const { start, end, nextOffset } = slice;
-    if (start === end) return { records: EMPTY, nextOffset };
+    if (start === end) return { kind: 'ready', records: EMPTY, nextOffset };
     if (read.isLookup !== true) this.blocks.readAhead(block);
     const aborted = read.listsAborted === true && {
       abortedTransactions: block.abortedTransactions(read.from, nextOffset),
     };
     if (read.readNowMax !== undefined && end - start > Math.min(read.readNowMax, COPIED_BYTES_MAX))
-      return { records: new BlockRecords(block, slice, this.source), nextOffset, ...aborted };
+      return { kind: 'ready', records: new BlockRecords(block, slice, this.source), nextOffset, ...aborted };
     block.sentUpTo(end);
     // A copy, so that the caller does not retain the whole block.
-    return { records: Buffer.from(block.view(start, end)), nextOffset, ...aborted };
+    return { kind: 'ready', records: Buffer.from(block.view(start, end)), nextOffset, ...aborted };
   }
 }
 

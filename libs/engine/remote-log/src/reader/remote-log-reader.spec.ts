@@ -1,5 +1,4 @@
 import { loadBytes, type LazyBytes } from '@milena/bytes';
-import { isDeferred } from '@milena/log-store';
 import { offset, producerId, timestampMs } from '@milena/model';
 import { sleep } from '@milena/platform';
 import { emptyBatch, encodeTransactionMarker, readBatchHeader } from '@milena/record-batch';
@@ -257,7 +256,7 @@ describe('a failed download', () => {
     let woken = 0;
     const watches = Array.from({ length: 10_000 }, () => {
       const attempt = partition.fetch(0);
-      return isDeferred(attempt) ? attempt.remote?.watch(() => (woken += 1)) : undefined;
+      return attempt.kind === 'remote' ? attempt.watch(() => (woken += 1)) : undefined;
     });
     await fixture.time.resolve(sleep(fixture.time.timers, 500));
     for (const watch of watches.slice(10)) watch?.cancel();

@@ -1,4 +1,4 @@
-import type { FetchedRecords, LogFetch, RemoteMiss, RemoteReader, RemoteSearch, TieredLog } from '@milena/log-store';
+import type { LogFetch, RemoteReader, RemoteSearch, TieredLog } from '@milena/log-store';
 import {
   failure,
   invariant,
@@ -11,7 +11,7 @@ import {
 } from '@milena/model';
 import { RateLimitedWarning, type Timer } from '@milena/platform';
 import { isObjectLost, type RemoteError } from '../remote-result';
-import { Block } from './block';
+import type { Block } from './block';
 import { BlockCache } from './block-cache';
 import { IndexCache } from './index-cache';
 import { LoadQueue } from './load-queue';
@@ -80,8 +80,8 @@ export class RemoteLogReader implements RemoteReader {
     return topicId === undefined ? undefined : this.options.stateOf(topicId, topicPartition.partition);
   }
 
-  read(log: TieredLog, read: LogFetch): Result<FetchedRecords> | RemoteMiss {
-    return this.#readerOf(log)?.read(read) ?? CLOSED;
+  read(log: TieredLog, read: LogFetch): ReturnType<RemoteReader['read']> {
+    return this.#readerOf(log)?.read(read) ?? { kind: 'failed', error: CLOSED.error };
   }
 
   async olderUntil(log: TieredLog, timestamp: number, search: RemoteSearch): Promise<Result<Offset>> {
@@ -147,7 +147,7 @@ export class RemoteLogReader implements RemoteReader {
     for (;;) {
       const found = log.unusable === undefined ? this.#readerOf(log)?.blocks.get(at) : undefined;
       if (found === undefined) return log.unusable ?? CLOSED;
-      if (found instanceof Block) return success(found);
+      if (found.kind === 'downloaded') return success(found);
       const waited = await found.wait(deadlineMs);
       if (!waited.ok) return waited;
     }

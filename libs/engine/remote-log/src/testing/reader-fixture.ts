@@ -1,12 +1,5 @@
 import { loadBytes } from '@milena/bytes';
-import {
-  awaitFetch,
-  DEFAULT_LOG_CONFIG,
-  isDeferred,
-  openPartitionLog,
-  type LogFetch,
-  type PartitionLog,
-} from '@milena/log-store';
+import { awaitFetch, DEFAULT_LOG_CONFIG, openPartitionLog, type LogFetch, type PartitionLog } from '@milena/log-store';
 import {
   offset,
   randomUuid,
@@ -237,8 +230,9 @@ class TieredPartition {
   /** Returns the base offsets of the batches that a fetch returns at once, or its error; undefined while it must wait. */
   async poll(from: number, fields: Partial<LogFetch> = {}): Promise<number[] | string | undefined> {
     const attempt = this.fetch(from, fields);
-    if (isDeferred(attempt)) return attempt.remote?.failure?.code;
-    return attempt.ok ? offsetsOf(await loadBytes(attempt.value.records)) : attempt.error.code;
+    if (attempt.kind === 'ready') return offsetsOf(await loadBytes(attempt.records));
+    if (attempt.kind === 'failed') return attempt.error.code;
+    return attempt.kind === 'remote' ? attempt.failure?.code : undefined;
   }
 
   /** Reads from an offset to the end of the log or the first error. The caller must advance the time. */

@@ -104,7 +104,7 @@ describe('a fetch of many partitions from disk', () => {
     const disk = new DiskFetch();
     const read = { from: offset(0), upTo: offset(1), maxBytes: MIB, minOneBatch: false };
     for (let index = 0; index < partitions; index += 1)
-      disk.take({} as FetchEntry, { fetch: () => ({ run }) } as unknown as PartitionLog, read);
+      disk.take({} as FetchEntry, { fetch: () => ({ kind: 'on-disk', run }) } as unknown as PartitionLog, read);
     await disk.load({ maxBytes: 50 * MIB, maxWaitMs: 500 } as FetchRequest, createVirtualTime().clock);
     return sizes;
   }

@@ -1,12 +1,5 @@
-import {
-  isDeferred,
-  type DeferredFetch,
-  type FetchedRecords,
-  type LogFetch,
-  type PartitionLog,
-  type RemoteMiss,
-} from '@milena/log-store';
-import { success, type Result } from '@milena/model';
+import type { DeferredFetch, FetchAttempt, FetchedRecords, LogFetch, PartitionLog } from '@milena/log-store';
+import type { Result } from '@milena/model';
 import type { Clock } from '@milena/platform';
 import { retriableIfCorrupt } from '../partition/read-records';
 import type { FetchEntry, FetchRequest } from './fetch-request';
@@ -34,32 +27,28 @@ export class DiskFetch {
     return this.#wanted.size > 0;
   }
 
-  /**
-   * Returns the records that the log has at once, or that were loaded and fit `read`. Otherwise returns none and notes
-   * the read, or returns the `RemoteMiss` of records that are not on disk.
-   */
-  take(entry: FetchEntry, log: FetchedLog, read: LogFetch): Result<FetchedRecords> | RemoteMiss {
+  /** Returns the loaded records if they fit `read`. If none were loaded, fetches, and notes a read that is `on-disk`. */
+  take(entry: FetchEntry, log: FetchedLog, read: LogFetch): FetchAttempt {
     const loaded = this.#loaded.get(entry);
     // A read fails if local retention has deleted its segment meanwhile.
     if (loaded === undefined || (!loaded.ok && read.from < log.localLogStartOffset))
       return this.#fetch(entry, log, read);
-    if (!loaded.ok) return loaded;
-    if (loaded.value.records.length > read.maxBytes && !read.minOneBatch) return nothingAt(read);
+    if (!loaded.ok) return { kind: 'failed', error: loaded.error };
+    if (loaded.value.records.length > read.maxBytes && !read.minOneBatch)
+      return { kind: 'ready', records: NO_RECORDS, nextOffset: read.from };
     this.#noteRest(loaded.value, read);
-    return loaded;
+    return { kind: 'ready', ...loaded.value };
   }
 
-  #fetch(entry: FetchEntry, log: FetchedLog, read: LogFetch): Result<FetchedRecords> | RemoteMiss {
+  #fetch(entry: FetchEntry, log: FetchedLog, read: LogFetch): FetchAttempt {
     const attempt = log.fetch(read);
-    if (!isDeferred(attempt)) {
-      if (attempt.ok && read.from < log.localLogStartOffset) this.#noteRest(attempt.value, read);
-      return attempt;
+    if (attempt.kind === 'ready' && read.from < log.localLogStartOffset) this.#noteRest(attempt, read);
+    if (attempt.kind === 'on-disk') {
+      // In the second pass, these records were left out or have only just left the tail. The next fetch reads them.
+      this.hasMore ||= this.#loaded.size > 0;
+      this.#wanted.set(entry, { deferred: attempt, read });
     }
-    if (attempt.remote !== undefined) return attempt.remote;
-    // In the second pass, these records were left out or have only just left the tail. The next fetch reads them.
-    this.hasMore ||= this.#loaded.size > 0;
-    this.#wanted.set(entry, { deferred: attempt, read });
-    return nothingAt(read);
+    return attempt;
   }
 
   #noteRest({ records, nextOffset }: FetchedRecords, { upTo }: LogFetch): void {
@@ -102,8 +91,4 @@ export class DiskFetch {
     }
     return count;
   }
-}
-
-function nothingAt({ from }: LogFetch): Result<FetchedRecords> {
-  return success({ records: NO_RECORDS, nextOffset: from });
 }

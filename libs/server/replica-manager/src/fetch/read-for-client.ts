@@ -47,12 +47,17 @@ export function readForClient(
   const listsAborted = isolation === 'committed';
   const read = { from, upTo, maxBytes, minOneBatch, skipsEmpty: true, listsAborted, readNowMax };
   const found = disk.take(entry, partition.log, read);
-  if ('watch' in found) {
-    const outcome = found.failure ? failedFetch(entry, found.failure.code, partition) : fetchOutcome(partition, entry);
-    return { ...outcome, remoteMiss: found };
+  switch (found.kind) {
+    case 'ready':
+      return fetchOutcome(partition, entry, found);
+    case 'on-disk':
+      return fetchOutcome(partition, entry);
+    case 'remote':
+      if (found.failure === undefined) return { ...fetchOutcome(partition, entry), remoteMiss: found };
+      return { ...failedFetch(entry, found.failure.code, partition), remoteMiss: found };
+    case 'failed':
+      return failedFetch(entry, found.error.code, partition);
   }
-  if (!found.ok) return failedFetch(entry, found.error.code, partition);
-  return fetchOutcome(partition, entry, found.value);
 }
 
 function fetchOutcome(

@@ -1,6 +1,6 @@
 import { materializeBytes } from '@milena/bytes';
 import type { LogFetch, RemoteReader, RemoteSearch } from '@milena/log-store';
-import { addOffset, failure, NO_EPOCH, offset, success, timestampMs, type Failure } from '@milena/model';
+import { addOffset, failure, NO_EPOCH, offset, timestampMs, type Failure } from '@milena/model';
 import { encodeBatch } from '@milena/record-batch';
 import type { OffsetQuery, OffsetQueryResult, OffsetSpec } from '../partition/offset-query';
 import { TOPIC, valuesOf } from '../testing/cluster-fixture';
@@ -41,16 +41,16 @@ class ScriptedReader implements RemoteReader {
     const records = remoteBatch(from);
     if (this.#cached.has(from)) {
       const fits = minOneBatch || records.length <= maxBytes;
-      return success(
-        fits ? { records, nextOffset: addOffset(from, 1) } : { records: Buffer.alloc(0), nextOffset: from },
-      );
+      if (fits) return { kind: 'ready', records, nextOffset: addOffset(from, 1) };
+      return { kind: 'ready', records: Buffer.alloc(0), nextOffset: from };
     }
     this.requested.add(from);
     const watch = (onEnded: () => void) => (
       this.watchers.add(onEnded),
       { cancel: () => void this.watchers.delete(onEnded) }
     );
-    return { failure: this.failure, watch, wait: () => Promise.reject(new Error('a fetch must not await a download')) };
+    const wait = () => Promise.reject(new Error('a fetch must not await a download'));
+    return { kind: 'remote', failure: this.failure, watch, wait };
   }
 
   olderUntil(_log: unknown, _timestamp: number, search: RemoteSearch): Promise<never> {

@@ -1,4 +1,4 @@
-import { isDeferred, type LogRead, type LogReadResult, type PartitionLog } from '@milena/log-store';
+import { fetchResult, type LogRead, type LogReadResult, type PartitionLog } from '@milena/log-store';
 import { failure, success, type Result } from '@milena/model';
 
 /**
@@ -11,7 +11,7 @@ export async function copySlice(from: PartitionLog, to: PartitionLog, maxBytes: 
     if (wanted === undefined) return success(0);
     const attempt = from.fetch(wanted);
     // Without a wait for recent records, the copy catches up with a log that is being written.
-    const read = isDeferred(attempt) ? await attempt.run() : attempt;
+    const read = attempt.kind === 'ready' || attempt.kind === 'failed' ? fetchResult(attempt) : await attempt.run();
     if (isPrefix(to, from)) return append(to, read);
   }
 }

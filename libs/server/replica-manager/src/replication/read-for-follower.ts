@@ -1,4 +1,4 @@
-import { isDeferred, type LogRead } from '@milena/log-store';
+import type { LogRead } from '@milena/log-store';
 import { NO_OFFSET, success, ZERO_OFFSET, type Result } from '@milena/model';
 import { readBatchExtent } from '@milena/record-batch';
 import { divergenceOf, type EpochEnd, type ReplicaFetchPartition, type ReplicaFetchResult } from '@milena/replication';
@@ -95,7 +95,8 @@ function readRecords(
   if (loaded !== undefined) return loaded.ok ? success(withinLimit(loaded.value, wanted.value)) : loaded;
   const { from, upTo, maxBytes, minOneBatch } = wanted.value;
   const attempt = partition.log.fetch({ from, upTo, maxBytes, minOneBatch, allocate: budget.allocate });
-  if (!isDeferred(attempt)) return attempt.ok ? success(attempt.value.records) : attempt;
+  if (attempt.kind === 'ready') return success(attempt.records);
+  if (attempt.kind === 'failed') return { ok: false, error: attempt.error };
   void catchUp.start(partition, fetch, attempt, maxBytes);
   return success(NO_RECORDS);
 }

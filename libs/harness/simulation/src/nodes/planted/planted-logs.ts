@@ -1,4 +1,4 @@
-import { isDeferred, type LogAppend, type LogDirectory, type LogFetch, type PartitionLog } from '@milena/log-store';
+import type { LogAppend, LogDirectory, LogFetch, PartitionLog } from '@milena/log-store';
 import { failure, minOffset, success, timestampMs } from '@milena/model';
 import { readBatchHeader } from '@milena/record-batch';
 import { withMethods } from '../../with-methods';
@@ -15,9 +15,9 @@ const WRONG_METHODS: Partial<Record<PortBug, (log: PartitionLog) => Partial<Part
   'aborted transactions are listed from the fetch offset': (log) => ({
     fetch: ((read: LogFetch) => {
       const found = log.fetch(read);
-      if (isDeferred(found) || !found.ok) return found;
-      const abortedTransactions = found.value.abortedTransactions?.filter((each) => each.firstOffset >= read.from);
-      return success({ ...found.value, abortedTransactions });
+      if (found.kind !== 'ready') return found;
+      const abortedTransactions = found.abortedTransactions?.filter((each) => each.firstOffset >= read.from);
+      return { ...found, abortedTransactions };
     }) as PartitionLog['fetch'],
   }),
 };
