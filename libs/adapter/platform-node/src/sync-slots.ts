@@ -1,5 +1,5 @@
 import { fstatSync } from 'node:fs';
-import { WorkSlots } from './compression/work-slots';
+import { ConcurrencyLimiter } from '@milena/platform';
 
 /** Concurrent syncs per device: a quarter of the thread pool of a broker. */
 const SYNCS_PER_DEVICE_MAX = 4;
@@ -9,12 +9,12 @@ const SYNCS_PER_DEVICE_MAX = 4;
  * other disks. Further syncs of that device wait in arrival order.
  */
 export class SyncSlots {
-  readonly #byDevice = new Map<number, WorkSlots>();
+  readonly #byDevice = new Map<number, ConcurrencyLimiter>();
 
   /** Runs `sync` once the device that holds the open file `descriptor` has a free slot. */
   run(descriptor: number, sync: () => Promise<void>): Promise<void> {
     const { dev } = fstatSync(descriptor);
-    const slots = this.#byDevice.get(dev) ?? new WorkSlots(SYNCS_PER_DEVICE_MAX);
+    const slots = this.#byDevice.get(dev) ?? new ConcurrencyLimiter(() => SYNCS_PER_DEVICE_MAX);
     this.#byDevice.set(dev, slots);
     return slots.run(sync);
   }

@@ -1,3 +1,4 @@
+import { LruCache } from '@milena/model';
 import type { Logger } from '@milena/platform';
 
 type Facts = Readonly<Record<string, unknown>>;
@@ -26,8 +27,7 @@ export interface LoggedWarning {
  * message, so that a repeated warning does not displace the rare one that explains it.
  */
 export class RecentWarnings {
-  /** In order of last use. */
-  readonly #byMessage = new Map<string, readonly LoggedWarning[]>();
+  readonly #byMessage = new LruCache<string, readonly LoggedWarning[]>(MESSAGES_MAX);
 
   constructor(private readonly nowMs: () => number) {}
 
@@ -55,10 +55,7 @@ export class RecentWarnings {
     const before = this.#byMessage.get(message) ?? [];
     const occurrence = (before.at(-1)?.occurrence ?? 0) + 1;
     const line = { timeMs: this.nowMs(), level, message, facts: factsText(facts), occurrence };
-    this.#byMessage.delete(message);
     this.#byMessage.set(message, [...before, line].slice(-LINES_PER_MESSAGE));
-    const [oldest = ''] = this.#byMessage.keys();
-    if (this.#byMessage.size > MESSAGES_MAX) this.#byMessage.delete(oldest);
   }
 }
 

@@ -51,6 +51,7 @@ export {
 } from './group-offsets';
 export { runAtOnce, runFirstStep, type Steps } from './steps';
 export { KeyCounts } from './key-counts';
+export { LruCache } from './lru-cache';
 export {
   defaultListeners,
   PROCESS_ROLES,

@@ -44,6 +44,7 @@ export { callAndClose } from './call-and-close';
 export type { PacketConnection, PacketConnector, PacketHandlers } from './packet-connector';
 export { silentLogger, type Logger } from './logger';
 export { RateLimitedWarning } from './rate-limited-warning';
+export { ConcurrencyLimiter } from './concurrency-limiter';
 export { SerialQueue } from './serial-queue';
 export { Waiters } from './waiters';
 export { longPollStartMs } from './long-poll-start';

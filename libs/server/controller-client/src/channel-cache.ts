@@ -1,4 +1,4 @@
-import { endpointText, type Endpoint } from '@milena/model';
+import { endpointText, LruCache, type Endpoint } from '@milena/model';
 import type { CallOptions, Channel, Connector, UnaryOutcome } from '@milena/platform';
 
 interface Connection {
@@ -25,16 +25,13 @@ export function createChannelCache(options: {
   readonly maxConnections?: number;
 }): ChannelCache {
   const { connector, purpose, maxConnections = 16 } = options;
-  const connections = new Map<string, Connection>();
+  const connections = new LruCache<string, Connection>(maxConnections);
   const open = new Set<Connection>();
 
   function take(endpoint: Endpoint): Connection {
     const key = endpointText(endpoint);
     const connection = connections.get(key) ?? connect(endpoint);
-    connections.delete(key);
-    connections.set(key, connection);
-    const [oldest] = connections.keys();
-    if (connections.size > maxConnections && oldest !== undefined) drop(oldest);
+    for (const evicted of connections.set(key, connection)) drop(evicted);
     return connection;
   }
 
@@ -49,10 +46,7 @@ export function createChannelCache(options: {
     connection.channel.close();
   }
 
-  function drop(key: string): void {
-    const connection = connections.get(key);
-    if (connection === undefined) return;
-    connections.delete(key);
+  function drop(connection: Connection): void {
     connection.dropped = true;
     closeWhenUnused(connection);
   }
@@ -65,14 +59,17 @@ export function createChannelCache(options: {
       connection.inFlight--;
       const key = endpointText(endpoint);
       const hasFailed = !outcome.ok && outcome.error.reason !== 'status' && connection.channel.isConnecting !== true;
-      if (hasFailed && connections.get(key) === connection) drop(key);
+      if (hasFailed && connections.peek(key) === connection) {
+        connections.delete(key);
+        drop(connection);
+      }
       closeWhenUnused(connection);
       return outcome;
     },
     close() {
       for (const connection of open) connection.channel.close();
       open.clear();
-      connections.clear();
+      connections.evictWhile(() => true);
     },
   };
 }

@@ -1,4 +1,4 @@
-import type { Result } from '@milena/model';
+import { LruCache, type Result } from '@milena/model';
 import type { FoundSchema } from '@milena/platform';
 
 const ENTRIES_MAX = 5_000;
@@ -12,9 +12,7 @@ export interface CachedLookup {
 
 /** Bounded memory for the schema lookups of one or more decoders. Each has its own keys, and sees no other's schemas. */
 export class CachedSchemas {
-  /** The least recently used entry comes first. */
-  readonly #entries = new Map<string, CachedLookup>();
-  #characters = 0;
+  readonly #entries = new LruCache<string, CachedLookup>(ENTRIES_MAX, { of: charactersOf, max: () => CHARACTERS_MAX });
   #prefixes = 0;
 
   /** Returns a prefix for keys that no other user of this object has. */
@@ -23,28 +21,17 @@ export class CachedSchemas {
   }
 
   get(key: string): CachedLookup | undefined {
-    return this.#entries.get(key);
+    return this.#entries.peek(key);
   }
 
   /** Stores an entry as the most recently used one. It is retained even if it alone exceeds the limit. */
   set(key: string, entry: CachedLookup): void {
-    this.#delete(key);
     this.#entries.set(key, entry);
-    this.#characters += charactersOf(entry);
-    for (const oldest of this.#entries.keys()) {
-      if (oldest === key || (this.#entries.size <= ENTRIES_MAX && this.#characters <= CHARACTERS_MAX)) break;
-      this.#delete(oldest);
-    }
-  }
-
-  #delete(key: string): void {
-    this.#characters -= charactersOf(this.#entries.get(key));
-    this.#entries.delete(key);
   }
 }
 
-function charactersOf(entry: CachedLookup | undefined): number {
-  if (entry?.found.ok !== true) return 0;
-  const { text, imports } = entry.found.value;
+function charactersOf({ found }: CachedLookup): number {
+  if (!found.ok) return 0;
+  const { text, imports } = found.value;
   return imports.reduce((sum, each) => sum + each.text.length, text.length);
 }

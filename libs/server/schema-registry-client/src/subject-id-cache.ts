@@ -1,5 +1,5 @@
 import { registryRpcs } from '@milena/cluster-protocol';
-import { failure, success, type Result, type SchemaIdOrGuid } from '@milena/model';
+import { failure, LruCache, success, type Result, type SchemaIdOrGuid } from '@milena/model';
 import { RateLimitedWarning, type Counter, type Platform, type Timer } from '@milena/platform';
 import type { RegistryChannel } from './registry-channel';
 
@@ -27,12 +27,17 @@ export interface SubjectIdCacheOptions {
  */
 export class SubjectIdCache {
   /** In the order of their last lookup. */
-  readonly #entries = new Map<string, { readonly ids: ReadonlySet<SchemaIdOrGuid>; refreshAtMs: number }>();
+  readonly #entries = new LruCache<string, { readonly ids: ReadonlySet<SchemaIdOrGuid>; refreshAtMs: number }>(
+    Infinity,
+    {
+      of: ({ ids }) => 1 + ids.size,
+      max: () => CACHED_IDS_MAX,
+    },
+  );
   /** The subjects of the next call. A call in flight may have been served before a waiter's id was registered. */
   readonly #queued = new Map<string, Set<Waiter>>();
   readonly #calls: Readonly<Record<'success' | 'failure', Counter>>;
   readonly #warning: RateLimitedWarning;
-  #size = 0;
   #state: 'idle' | 'busy' | 'closed' = 'idle';
   #backoff: Timer | undefined;
 
@@ -53,7 +58,7 @@ export class SubjectIdCache {
 
   /** Returns the ids that the last successful lookup found, however old. Refreshes old ones in the background. */
   cached(subject: string): ReadonlySet<SchemaIdOrGuid> | undefined {
-    const entry = this.#entries.get(subject);
+    const entry = this.#entries.peek(subject);
     const nowMs = this.options.platform.clock.monotonicMs();
     if (entry !== undefined && nowMs >= entry.refreshAtMs) {
       entry.refreshAtMs = nowMs + this.options.refreshMs;
@@ -120,23 +125,11 @@ export class SubjectIdCache {
   }
 
   #store(subject: string, ids: ReadonlySet<SchemaIdOrGuid>): ReadonlySet<SchemaIdOrGuid> {
-    this.#evict(subject);
-    for (const oldest of this.#entries.keys()) {
-      if (this.#size + ids.size < CACHED_IDS_MAX) break;
-      this.#evict(oldest);
-    }
     this.#entries.set(subject, {
       ids,
       refreshAtMs: this.options.platform.clock.monotonicMs() + this.options.refreshMs,
     });
-    this.#size += 1 + ids.size;
     return ids;
-  }
-
-  #evict(subject: string): void {
-    const entry = this.#entries.get(subject);
-    if (entry !== undefined) this.#size -= 1 + entry.ids.size;
-    this.#entries.delete(subject);
   }
 }
 

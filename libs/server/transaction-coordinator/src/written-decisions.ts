@@ -1,4 +1,4 @@
-import { topicPartitionName, type ProducerId, type TopicPartition } from '@milena/model';
+import { LruCache, topicPartitionName, type ProducerId, type TopicPartition } from '@milena/model';
 
 /** Maximum number of (partition, producer) pairs whose last transaction marker is remembered, to ignore duplicates. */
 const PRODUCERS_MAX = 100_000;
@@ -17,22 +17,18 @@ export interface Decision {
  */
 export class WrittenDecisions {
   /** The last decision by partition and producer, least recently written first. */
-  readonly #last = new Map<string, Decision>();
+  readonly #last = new LruCache<string, Decision>(PRODUCERS_MAX);
 
   /** Whether the marker of this decision, or of a later one, has been written to the partition. */
   has(place: TopicPartition, { producerId, coordinatorEpoch, decision }: Decision): boolean {
-    const last = this.#last.get(keyOf(place, producerId));
+    const last = this.#last.peek(keyOf(place, producerId));
     return decision > 0 && last?.coordinatorEpoch === coordinatorEpoch && last.decision >= decision;
   }
 
   /** Records that the decision's marker is committed. */
   add(place: TopicPartition, { producerId, coordinatorEpoch, decision }: Decision): void {
     if (decision === 0) return;
-    const key = keyOf(place, producerId);
-    this.#last.delete(key);
-    this.#last.set(key, { producerId, coordinatorEpoch, decision });
-    const [oldest] = this.#last.keys();
-    if (this.#last.size > PRODUCERS_MAX && oldest !== undefined) this.#last.delete(oldest);
+    this.#last.set(keyOf(place, producerId), { producerId, coordinatorEpoch, decision });
   }
 }
 

@@ -1,3 +1,4 @@
+import { ConcurrencyLimiter } from '@milena/platform';
 import { StoreFailure, type StoreCall } from '../store-backend';
 
 /** Runs one file system operation, of a call to the store, when it is that operation's turn. */
@@ -23,13 +24,12 @@ export function unlessMissing<T>(operation: Promise<T>): Promise<T | undefined> 
  * pool for ever, and the broker's logs need that pool for their own fsyncs and reads.
  */
 export class FileQueue {
-  readonly #waiting = new Set<() => void>();
-  #isBusy = false;
+  readonly #limiter = new ConcurrencyLimiter(() => 1);
 
   /** The operations of a call report its progress, and leave the queue when the call fails. */
   for(call: StoreCall): RunInQueue {
     return async (operation) => {
-      const result = await this.#run(operation, call.signal).catch((error: unknown) => {
+      const result = await this.#limiter.run(operation, call.signal).catch((error: unknown) => {
         throw hasCode(error, ...DENIED_CODES) ? new StoreFailure('denied', (error as Error).message) : error;
       });
       call.reportProgress();
@@ -39,32 +39,6 @@ export class FileQueue {
 
   /** Runs an operation that releases a resource, also after its call has failed. Ignores errors. */
   async cleanUp(operation: () => Promise<unknown>): Promise<void> {
-    await this.#run(operation, undefined).catch(() => {});
-  }
-
-  async #run<T>(operation: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-    signal?.throwIfAborted();
-    if (this.#isBusy) await this.#turn(signal);
-    this.#isBusy = true;
-    try {
-      return await operation();
-    } finally {
-      const [next] = this.#waiting;
-      this.#isBusy = next !== undefined;
-      next?.();
-    }
-  }
-
-  #turn(signal: AbortSignal | undefined): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const leave = () => {
-        this.#waiting.delete(leave);
-        signal?.removeEventListener('abort', leave);
-        if (signal?.aborted === true) reject(signal.reason as Error);
-        else resolve();
-      };
-      this.#waiting.add(leave);
-      signal?.addEventListener('abort', leave);
-    });
+    await this.#limiter.run(operation).catch(() => {});
   }
 }

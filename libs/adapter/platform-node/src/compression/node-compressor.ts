@@ -1,8 +1,7 @@
 import { performance } from 'node:perf_hooks';
-import type { CompressionCodec, Compressor, InlineDecompression } from '@milena/platform';
+import { ConcurrencyLimiter, type CompressionCodec, type Compressor, type InlineDecompression } from '@milena/platform';
 import type { Codec, Codecs, Decompressed } from './codec';
 import { InlineBudget } from './inline-budget';
-import { WorkSlots } from './work-slots';
 
 /** Maximum concurrent calls, so that two of libuv's four threads stay free for fsyncs. */
 const RUNNING_MAX = 2;
@@ -26,8 +25,8 @@ const THREAD_POOL_LIMITS = { bytes: 4 * 1024 * 1024, ratio: 8 } as const;
 interface Shared {
   readonly codecs: Codecs;
   readonly loaded: Map<CompressionCodec, Codec>;
-  readonly slots: WorkSlots;
-  readonly slotOfLarge: WorkSlots;
+  readonly slots: ConcurrencyLimiter;
+  readonly slotOfLarge: ConcurrencyLimiter;
   readonly budget: InlineBudget;
   /** The output of all decompression on the event loop. Allocated on first use. */
   output?: Buffer;
@@ -77,13 +76,25 @@ class NodeCompressor implements Compressor {
     const { decompress, decompressApart } = await this.#codec(name);
     const ordinaryBytes = Math.max(THREAD_POOL_LIMITS.bytes, THREAD_POOL_LIMITS.ratio * bytes.length);
     const limit = decompressApart === undefined ? bytesMax : Math.min(bytesMax, ordinaryBytes);
-    const outcome = await this.shared.slots.run(() => decompress(bytes, limit), this.onWork);
+    const outcome = await this.#runTimed(this.shared.slots, () => decompress(bytes, limit));
     if (outcome !== 'too large' || limit === bytesMax || decompressApart === undefined) return outcome;
-    return this.shared.slotOfLarge.run(() => decompressApart(bytes, bytesMax), this.onWork);
+    return this.#runTimed(this.shared.slotOfLarge, () => decompressApart(bytes, bytesMax));
   }
 
   compress(name: CompressionCodec, bytes: Buffer, level?: number): Promise<Buffer> {
-    return this.shared.slots.run(async () => (await this.#codec(name)).compress(bytes, level), this.onWork);
+    return this.#runTimed(this.shared.slots, async () => (await this.#codec(name)).compress(bytes, level));
+  }
+
+  /** Runs `work` once a slot is free, and reports to `onWork` for how long it held the slot. */
+  #runTimed<T>(slots: ConcurrencyLimiter, work: () => Promise<T>): Promise<T> {
+    return slots.run(async () => {
+      const beganMs = performance.now();
+      try {
+        return await work();
+      } finally {
+        this.onWork?.(performance.now() - beganMs);
+      }
+    });
   }
 
   async #codec(name: CompressionCodec): Promise<Codec> {
@@ -99,8 +110,8 @@ export function createNodeCompressor(codecs: Codecs): Compressor {
   return new NodeCompressor({
     codecs,
     loaded: new Map(),
-    slots: new WorkSlots(RUNNING_MAX),
-    slotOfLarge: new WorkSlots(1),
+    slots: new ConcurrencyLimiter(() => RUNNING_MAX),
+    slotOfLarge: new ConcurrencyLimiter(() => 1),
     budget: new InlineBudget(),
   });
 }

@@ -1,5 +1,5 @@
 import type { ServerConfig } from '@milena/config-schema';
-import { TokenBucket } from '@milena/model';
+import { LruCache, TokenBucket } from '@milena/model';
 import type { ClientLimit } from './client-limit';
 
 /** Maximum number of token buckets. Above it, the oldest bucket is evicted, which resets its usage. */
@@ -10,7 +10,7 @@ const BUCKETS_MAX = 10_000;
  * allows in one window. A client that was idle may therefore burst, as with Kafka's windowed rates.
  */
 export class QuotaBuckets {
-  readonly #buckets = new Map<string, TokenBucket>();
+  readonly #buckets = new LruCache<string, TokenBucket>(BUCKETS_MAX);
 
   constructor(private readonly windowMs: number) {}
 
@@ -26,10 +26,8 @@ export class QuotaBuckets {
   }
 
   #bucketOf(sharedBy: string): TokenBucket {
-    const known = this.#buckets.get(sharedBy);
+    const known = this.#buckets.peek(sharedBy);
     if (known !== undefined) return known;
-    const [oldest] = this.#buckets.keys();
-    if (this.#buckets.size >= BUCKETS_MAX && oldest !== undefined) this.#buckets.delete(oldest);
     const bucket = new TokenBucket();
     this.#buckets.set(sharedBy, bucket);
     return bucket;

@@ -5,7 +5,7 @@ import type { FetchedRecords, LogFetch, LogRead, LogReadResult } from '../partit
 import { rangeError } from '../query-log';
 import { LazyRecords } from './lazy-records';
 import type { AbortedTransaction } from '../segments/transaction-index';
-import { findBoundary, rememberReadEnd } from './find-boundary';
+import { findBoundary } from './find-boundary';
 import { readVerified, type SegmentView } from './read-verified';
 import type { BatchBoundary } from '../segments/batch-boundary';
 import { firstInSegments, runRead } from './run-read';
@@ -47,7 +47,7 @@ async function readInSegment(view: SegmentView, read: LogRead): Promise<FoundBat
     }
     const isCutShort = leadBytes === 0 && start.position > readPosition;
     if (isFull || (end !== start && !isCutShort)) {
-      rememberReadEnd(view, end);
+      view.readEnds.set(end.offset, end);
       const records = bytes.subarray(start.position - readPosition, end.position - readPosition);
       return { view, start, records, nextOffset: end === start ? from : end.offset };
     }

@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { addOffset, NO_EPOCH, type Offset } from '@milena/model';
+import { addOffset, NO_EPOCH, type LruCache, type Offset } from '@milena/model';
 import {
   BATCH_HEADER_BYTES,
   readBatchExtent,
@@ -18,7 +18,7 @@ export interface SegmentView {
   readonly size: number;
   readonly endOffset: Offset;
   /** The segment's `readEnds`. A read that a truncation overtakes thus writes to a map that is no longer used. */
-  readonly readEnds: Map<Offset, BatchBoundary>;
+  readonly readEnds: LruCache<Offset, BatchBoundary>;
   readonly epochAt: (at: Offset) => number;
   /** Called when a read has corrected the leader epoch of a batch, which is still corrupt on disk. */
   readonly onEpochCorrected: (corruption: LogCorruption) => void;

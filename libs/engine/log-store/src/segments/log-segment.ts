@@ -1,5 +1,5 @@
 import { crc32c, MalformedInput } from '@milena/bytes';
-import { invariant, NO_TIMESTAMP, type Offset, type TimestampMs } from '@milena/model';
+import { invariant, LruCache, NO_TIMESTAMP, type Offset, type TimestampMs } from '@milena/model';
 import type { Disk, DiskFile, SyncOptions } from '@milena/platform';
 import type { BatchHeader } from '@milena/record-batch';
 import { scanHeaders, type ScannedBatch } from './batch-scan';
@@ -33,6 +33,8 @@ const REBUILT_INTERVAL_BYTES = 4096;
  * entire segment.
  */
 const SEARCHED_BYTES_MAX = 1024 * 1024;
+/** Number of read ends that a segment remembers: one for each sequential reader, which then needs no index lookup. */
+const READ_ENDS_MAX = 16;
 
 /**
  * Returns the largest record timestamp of a batch, or -1 if compaction removed all records. The header's timestamp then
@@ -67,7 +69,7 @@ export class LogSegment {
   corruptRanges: readonly CorruptRange[] = [];
   readonly tail = new SegmentTail();
   /** Where the latest asynchronous reads ended, by offset. Replaced by a truncation. */
-  readEnds = new Map<Offset, BatchBoundary>();
+  readEnds = new LruCache<Offset, BatchBoundary>(READ_ENDS_MAX);
   #size: number;
   #bytesSinceIndexEntry = 0;
   #maxTimestamp: TimestampMs;
@@ -416,7 +418,7 @@ export class LogSegment {
     this.#lastFound = undefined;
     this.#lastIndexed = 0;
     this.tail.truncate(position);
-    this.readEnds = new Map();
+    this.readEnds = new LruCache(READ_ENDS_MAX);
     if (position < this.#size) {
       this.#generation += 1;
       this.#isTruncated = position > 0;

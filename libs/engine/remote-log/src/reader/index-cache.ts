@@ -1,3 +1,4 @@
+import { LruCache } from '@milena/model';
 import type { Clock } from '@milena/platform';
 import type { RemoteResult } from '../remote-result';
 
@@ -15,18 +16,18 @@ interface Entry {
  * entry is never stale. Concurrent readers share one download, and a failure is not cached.
  */
 export class IndexCache {
-  /** The least recently used first. */
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries: LruCache<string, Entry>;
   readonly #loading = new Map<string, Promise<RemoteResult<unknown>>>();
-  #bytes = 0;
 
   constructor(
     private readonly clock: Clock,
-    private readonly bytesMax: () => number,
-  ) {}
+    bytesMax: () => number,
+  ) {
+    this.#entries = new LruCache<string, Entry>(Infinity, { of: ({ bytes }) => bytes, max: bytesMax });
+  }
 
   get bytes(): number {
-    return this.#bytes;
+    return this.#entries.weight;
   }
 
   /** Returns the cached value of `key`, or else the result of `load`. `countItems` measures a value. */
@@ -38,8 +39,6 @@ export class IndexCache {
     const entry = this.#entries.get(key);
     if (entry !== undefined) {
       entry.usedAtMs = this.clock.monotonicMs();
-      this.#entries.delete(key);
-      this.#entries.set(key, entry);
       return { ok: true, value: entry.value as T };
     }
     const shared = this.#loading.get(key) as Promise<RemoteResult<T>> | undefined;
@@ -54,21 +53,11 @@ export class IndexCache {
 
   /** Removes the entries that were last used before a monotonic time. */
   expire(beforeMs: number): void {
-    this.#removeWhile(({ usedAtMs }) => usedAtMs < beforeMs);
+    this.#entries.evictWhile(({ usedAtMs }) => usedAtMs < beforeMs);
   }
 
   #add(key: string, value: unknown, bytes: number): void {
     // The new entry stays even if it exceeds the limit, or each chunk of its segment would download it again.
-    this.#removeWhile(() => this.#bytes + bytes > this.bytesMax());
     this.#entries.set(key, { value, bytes, usedAtMs: this.clock.monotonicMs() });
-    this.#bytes += bytes;
-  }
-
-  #removeWhile(isDue: (entry: Entry) => boolean): void {
-    for (const [key, entry] of this.#entries) {
-      if (!isDue(entry)) return;
-      this.#entries.delete(key);
-      this.#bytes -= entry.bytes;
-    }
   }
 }

@@ -1,7 +1,7 @@
 import type { AdminCall } from '@milena/admin-api';
 import { planBalance, type Move, type Plan, type PlanRequest } from '@milena/balancer';
 import { crc32c } from '@milena/bytes';
-import { failure, success, type Result, type Steps } from '@milena/model';
+import { failure, LruCache, success, type Result, type Steps } from '@milena/model';
 import type { ComputedPlan, Planner } from './planner';
 
 /** Maximum number of cached plans. The largest plan takes about 30 MB. */
@@ -12,7 +12,7 @@ const PLANS_MAX = 4;
  * checksum of its moves. A gateway that does not have the plan computes one, and uses it if the name is the same.
  */
 export class BalancePlans {
-  readonly #movesByName = new Map<string, readonly Move[]>();
+  readonly #movesByName = new LruCache<string, readonly Move[]>(PLANS_MAX);
 
   constructor(private readonly planner: Planner) {}
 
@@ -21,15 +21,13 @@ export class BalancePlans {
     const plan = await this.planner.plan(balanceSteps, call);
     if (!plan.ok) return plan;
     const name = planName(plan.value.moves);
-    this.#movesByName.delete(name);
     this.#movesByName.set(name, plan.value.moves);
-    for (const oldest of [...this.#movesByName.keys()].slice(0, -PLANS_MAX)) this.#movesByName.delete(oldest);
     return success({ ...plan.value, name });
   }
 
   /** The moves of the plan with this name. */
   async moves(name: string, call: AdminCall): Promise<Result<readonly Move[]>> {
-    const cached = this.#movesByName.get(name);
+    const cached = this.#movesByName.peek(name);
     if (cached !== undefined) return success(cached);
     const plan = await this.create(call);
     if (!plan.ok) return plan;

@@ -2,7 +2,7 @@ import type { AdminCall } from '@milena/admin-api';
 import type { Rpc } from '@milena/cluster-protocol';
 import { callController, type ActiveControllerChannel } from '@milena/controller-client';
 import type { Result } from '@milena/model';
-import type { Clock } from '@milena/platform';
+import { SerialQueue, type Clock } from '@milena/platform';
 
 /** Timeout of one call, including its wait for earlier calls. */
 const TIMEOUT_MS = 5_000;
@@ -19,15 +19,9 @@ export type CallHistory = <Request, Response>(
  * longer than one read.
  */
 export function createCallHistory(channel: ActiveControllerChannel, clock: Clock): CallHistory {
-  let last: Promise<unknown> = Promise.resolve();
+  const calls = new SerialQueue();
   return (rpc, request, { trace }) => {
     const deadlineMs = clock.monotonicMs() + TIMEOUT_MS;
-    const sent = last.then(() => callController(channel, rpc, request, deadlineMs - clock.monotonicMs(), trace));
-    // The response is dropped, so that `last` does not retain it.
-    last = sent.then(
-      () => undefined,
-      () => undefined,
-    );
-    return sent;
+    return calls.run(() => callController(channel, rpc, request, deadlineMs - clock.monotonicMs(), trace));
   };
 }

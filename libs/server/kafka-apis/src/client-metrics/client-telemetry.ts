@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { failure, randomUuid, success, ZERO_UUID, type Result, type Uuid } from '@milena/model';
+import { failure, LruCache, randomUuid, success, ZERO_UUID, type Result, type Uuid } from '@milena/model';
 import type { CompressionCodec } from '@milena/platform';
 import type { BrokerContext } from '../broker-context';
 import type { ClientConnection } from '../client-connection';
@@ -60,7 +60,7 @@ const MISSED_PUSHES = 3;
 export class ClientTelemetry {
   readonly #subscriptions: MetricSubscriptions;
   readonly #pushed: PushedMetrics;
-  readonly #instances = new Map<Uuid, ClientInstance>();
+  readonly #instances = new LruCache<Uuid, ClientInstance>(INSTANCES_MAX);
   /**
    * Client software by connection. Keyed by the `closed` signal, because authentication replaces the connection object.
    */
@@ -147,10 +147,8 @@ export class ClientTelemetry {
   }
 
   #instance(id: Uuid): ClientInstance {
-    const known = this.#instances.get(id);
+    const known = this.#instances.peek(id);
     if (known !== undefined) return known;
-    const [oldest] = this.#instances.keys();
-    if (this.#instances.size >= INSTANCES_MAX && oldest !== undefined) this.#instances.delete(oldest);
     const instance = { requestedMs: -Infinity, pushedMs: -Infinity, intervalMs: 0, mayRequest: true, hasEnded: false };
     this.#instances.set(id, instance);
     return instance;

@@ -1,5 +1,5 @@
 import { TOPIC_NAME_MAX_LENGTH } from '@milena/controller';
-import { NO_PRODUCER_ID, type ErrorName, type Uuid } from '@milena/model';
+import { LruCache, NO_PRODUCER_ID, type ErrorName, type Uuid } from '@milena/model';
 import { tryReadBatchHeader } from '@milena/record-batch';
 import { addSequence } from '@milena/replication';
 import type { ClientConnection } from '../client-connection';
@@ -36,7 +36,7 @@ export class RejectedBatches {
    * Recent errors, oldest first, by the partition, producer id, epoch and sequence of the next batch. Connections are keyed
    * by their `closed` signal, because authentication replaces the connection object.
    */
-  readonly #byConnection = new WeakMap<ClientConnection['closed'], Map<string, ErrorName>>();
+  readonly #byConnection = new WeakMap<ClientConnection['closed'], LruCache<string, ErrorName>>();
 
   /** Records that a batch was rejected with `error`, and returns the error to respond with. */
   noteRejected({ closed }: ClientConnection, batch: RequestedBatch, error: ErrorName): ErrorName {
@@ -48,14 +48,12 @@ export class RejectedBatches {
     const { producerId, producerEpoch, baseSequence, lastOffsetDelta } = header;
     const keyOf = (sequence: number): string =>
       `${name} ${topicId} ${index} ${producerId} ${producerEpoch} ${sequence}`;
-    const errors = this.#byConnection.get(closed) ?? new Map<string, ErrorName>();
-    const transient = hasGap ? errors.get(keyOf(baseSequence)) : error;
+    const errors = this.#byConnection.get(closed) ?? new LruCache<string, ErrorName>(REJECTIONS_MAX);
+    const transient = hasGap ? errors.peek(keyOf(baseSequence)) : error;
     if (transient === undefined) return error;
     const next = keyOf(addSequence(baseSequence, lastOffsetDelta + 1));
     errors.delete(keyOf(baseSequence));
-    errors.delete(next);
     errors.set(next, transient);
-    for (const oldest of errors.keys()) if (errors.size > REJECTIONS_MAX) errors.delete(oldest);
     this.#byConnection.set(closed, errors);
     return transient;
   }

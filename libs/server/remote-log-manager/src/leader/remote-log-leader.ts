@@ -9,11 +9,10 @@ import {
   type RemoteLogState,
   type Result,
 } from '@milena/model';
-import type { Timer } from '@milena/platform';
+import type { ConcurrencyLimiter, Timer } from '@milena/platform';
 import { isObjectLost, putManifest, readManifest, type Manifest } from '@milena/remote-log';
 import { LOST_DOWNLOADS, type Partition } from '@milena/replica-manager';
 import type { ManifestRebuild, RemotePartitionStatus } from '../remote-log-status';
-import type { TaskQueue } from '../task-queue';
 import { Attempts, remoteFailure, type AttemptFailure } from './attempts';
 import { BacklogAge } from './backlog-age';
 import { Committer } from './committer';
@@ -28,11 +27,14 @@ import { retainedStart, stateWithStart, type RetentionInput } from './remote-ret
 
 const NO_LIMITS = { retentionMs: undefined, retentionBytes: undefined };
 
-/** The queues in which the leaders of a broker wait for their turn at the store. */
-export interface LeaderQueues {
-  readonly uploads: TaskQueue<RemoteLogLeader>;
-  readonly cleanups: TaskQueue<RemoteLogLeader>;
+/** The queue in which the leaders of a broker wait for their turn at the store, for one kind of work. */
+interface LeaderQueue {
+  /** A leader that has more work is scheduled again, behind the others, so that its backlog does not delay them for long. */
+  readonly limiter: ConcurrencyLimiter;
+  readonly run: (leader: RemoteLogLeader) => Promise<void>;
 }
+
+export type LeaderQueues = Readonly<Record<'uploads' | 'cleanups', LeaderQueue>>;
 
 /**
  * Maintains the remote log of one partition during one leader epoch (decision 86). It has three kinds of work: uploads,
@@ -50,6 +52,8 @@ export class RemoteLogLeader {
   readonly #uploads: Attempts;
   readonly #cleanups: Attempts;
   readonly #running = { upload: false, cleanup: false, commit: false };
+  readonly #uploadTask = (): Promise<void> => this.queues.uploads.run(this);
+  readonly #cleanupTask = (): Promise<void> => this.queues.cleanups.run(this);
   readonly #backlogAge = new BacklogAge();
   #retry: Timer | undefined;
   #isManifestSuspect = false;
@@ -71,7 +75,7 @@ export class RemoteLogLeader {
     this.#committer = new Committer(context);
     this.#manifests = new ManifestCache(access);
     this.#garbage = new GarbageCollector(context, () => this.suspectManifest());
-    const isBlocking = (): boolean => this.#running.commit || queues.uploads.hasWaiting;
+    const isBlocking = (): boolean => this.#running.commit || queues.uploads.limiter.waiting > 0;
     const parts = { committer: this.#committer, manifests: this.#manifests, garbage: this.#garbage };
     this.#writer = new RemoteLogWriter(context, { ...parts, isBlocking });
     this.#uploads = new Attempts(context, 'upload');
@@ -94,8 +98,10 @@ export class RemoteLogLeader {
     };
     const { upload, cleanup, commit } = this.#running;
     if (!commit && this.#stateWithoutStore() !== undefined && isReady(this.#committer.attempts)) void this.#commit();
-    if (!upload && this.#isUploadDue() && isReady(this.#uploads)) this.queues.uploads.add(this);
-    if (!cleanup && this.#isCleanupDue() && isReady(this.#cleanups)) this.queues.cleanups.add(this);
+    if (!upload && this.#isUploadDue() && isReady(this.#uploads))
+      this.queues.uploads.limiter.schedule(this.#uploadTask);
+    if (!cleanup && this.#isCleanupDue() && isReady(this.#cleanups))
+      this.queues.cleanups.limiter.schedule(this.#cleanupTask);
     if (backoffsMs.length > 0)
       this.#retry = this.#context.platform.timers.after(Math.min(...backoffsMs), () => this.poll());
   }
@@ -152,8 +158,8 @@ export class RemoteLogLeader {
     this.#abort.abort();
     this.#committer.wake();
     this.#retry?.cancel();
-    this.queues.uploads.remove(this);
-    this.queues.cleanups.remove(this);
+    this.queues.uploads.limiter.cancel(this.#uploadTask);
+    this.queues.cleanups.limiter.cancel(this.#cleanupTask);
   }
 
   /** Undefined if the topic is no longer tiered. */

@@ -1,7 +1,6 @@
-import { TimeSlicer, Waiters } from '@milena/platform';
+import { ConcurrencyLimiter, TimeSlicer, Waiters } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import { FailureStreak } from '../failure-streak';
-import { TaskQueue } from '../task-queue';
 import type { AttemptFailure } from './attempts';
 import type { BrokerContext } from './leader-context';
 import { RemoteLogLeader, type LeaderQueues } from './remote-log-leader';
@@ -20,14 +19,14 @@ export class RemoteLogLeaders {
   constructor(private readonly context: BrokerContext) {
     const { server } = context;
     this.#queues = {
-      uploads: new TaskQueue(
-        this.#withBackoff((leader) => leader.upload()),
-        () => server().number('remote.log.manager.copier.thread.pool.size'),
-      ),
-      cleanups: new TaskQueue(
-        this.#withBackoff((leader) => leader.cleanUp()),
-        () => server().number('remote.log.manager.expiration.thread.pool.size'),
-      ),
+      uploads: {
+        limiter: new ConcurrencyLimiter(() => server().number('remote.log.manager.copier.thread.pool.size')),
+        run: this.#withBackoff((leader) => leader.upload()),
+      },
+      cleanups: {
+        limiter: new ConcurrencyLimiter(() => server().number('remote.log.manager.expiration.thread.pool.size')),
+        run: this.#withBackoff((leader) => leader.cleanUp()),
+      },
     };
   }
 

@@ -1,6 +1,6 @@
 import { cordons } from '@milena/config-schema';
 import type { PartitionLog } from '@milena/log-store';
-import { topicPartitionName, ZERO_UUID, type TopicPartition, type Uuid } from '@milena/model';
+import { LruCache, topicPartitionName, ZERO_UUID, type TopicPartition, type Uuid } from '@milena/model';
 import type { BrokerDirectory } from './broker-directory';
 
 /** Maximum number of preferred log directories remembered for replicas not yet hosted. The oldest is evicted first. */
@@ -19,7 +19,7 @@ export interface AssignedReplica {
 /** The log directories of a broker, and the placement of replicas in them. */
 export class BrokerDirectories {
   /** Log directories requested through AlterReplicaLogDirs for replicas that this broker does not host yet. */
-  readonly #preferred = new Map<string, BrokerDirectory>();
+  readonly #preferred = new LruCache<string, BrokerDirectory>(PREFERRED_DIRECTORIES_MAX);
 
   #cordonedEntries: readonly string[] = [];
 
@@ -58,11 +58,7 @@ export class BrokerDirectories {
 
   /** Records the preferred log directory for a replica that this broker does not host yet. */
   setPreferredDirectory(topicPartition: TopicPartition, directory: BrokerDirectory): void {
-    const name = topicPartitionName(topicPartition);
-    this.#preferred.delete(name);
-    this.#preferred.set(name, directory);
-    const [oldest] = this.#preferred.keys();
-    if (this.#preferred.size > PREFERRED_DIRECTORIES_MAX && oldest !== undefined) this.#preferred.delete(oldest);
+    this.#preferred.set(topicPartitionName(topicPartition), directory);
   }
 
   /**
@@ -92,7 +88,7 @@ export class BrokerDirectories {
     const known = this.#holding(replica) ?? online.find(({ id }) => id === directoryId);
     if (known !== undefined) return known;
     if (this.offlineCount > 0 && (directoryId !== ZERO_UUID || mayBeElsewhere)) return undefined;
-    const wanted = this.#preferred.get(topicPartitionName(topicPartition));
+    const wanted = this.#preferred.peek(topicPartitionName(topicPartition));
     this.#preferred.delete(topicPartitionName(topicPartition));
     const open = online.filter((directory) => !this.isCordoned(directory));
     if (wanted !== undefined && open.includes(wanted)) return wanted;

@@ -24,8 +24,7 @@ export class PendingAppend {
   ) {
     const lookup = hosted.find(entry.topicPartition, entry.topicId);
     // A broker that is not the leader may not have seen a promotion yet, so it returns its usual, retriable error.
-    const isReadOnly =
-      lookup.found && lookup.partition.settings.isReadOnlyMirror && lookup.partition.role === 'leader';
+    const isReadOnly = lookup.found && lookup.partition.settings.isReadOnlyMirror && lookup.partition.role === 'leader';
     this.lookup = isReadOnly ? { found: false, error: 'POLICY_VIOLATION' } : lookup;
   }
 }

@@ -1,4 +1,4 @@
-import { failure, NO_PRODUCER_ID, topicPartitionName } from '@milena/model';
+import { failure, LruCache, NO_PRODUCER_ID, topicPartitionName } from '@milena/model';
 import type { Counter, Meter } from '@milena/platform';
 import { REJECTED_RECORDS_MAX, type BatchHeader, type RejectedBatch } from '@milena/record-batch';
 import type { PendingAppend } from './pending-append';
@@ -23,7 +23,7 @@ export class SchemaValidator {
    * By partition, leader epoch and producer, the sequence of a batch that got a retriable error. The log accepts any
    * sequence from a producer that it does not know, so the batches behind it could overtake its retry.
    */
-  readonly #deferred = new Map<string, number>();
+  readonly #deferred = new LruCache<string, number>(DEFERRED_PRODUCERS_MAX);
   readonly #invalid: Counter;
   readonly #unavailable: Counter;
 
@@ -68,11 +68,9 @@ export class SchemaValidator {
     if (producerId === NO_PRODUCER_ID || !lookup.found) return error;
     const { leaderEpoch } = lookup.partition.leader;
     const key = [topicPartitionName(entry.topicPartition), leaderEpoch, producerId, producerEpoch].join();
-    if (baseSequence > (this.#deferred.get(key) ?? Infinity)) return retryLater('an earlier batch must be sent again');
+    if (baseSequence > (this.#deferred.peek(key) ?? Infinity)) return retryLater('an earlier batch must be sent again');
     this.#deferred.delete(key);
     if (error !== undefined && error.records === undefined) this.#deferred.set(key, baseSequence);
-    const [oldest] = this.#deferred.size > DEFERRED_PRODUCERS_MAX ? this.#deferred.keys() : [];
-    if (oldest !== undefined) this.#deferred.delete(oldest);
     return error;
   }
 }
