@@ -74,6 +74,6 @@ export const MIGRATION_BUGS: PatchedBug[] = [
   {
     bug: 'migration: a broker retains the metadata log of the first attempt',
     profile: 'migration',
-    patches: [{ file: 'broker-server.ts', find: 'this.options.registrar !== undefined', replace: 'false' }],
+    patches: [{ file: 'broker-server.ts', after: 'if (', find: 'this.#isZookeeperMode', replace: 'false' }],
   },
 ];

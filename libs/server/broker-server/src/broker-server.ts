@@ -24,7 +24,7 @@ import { LogScrubber } from '@milena/log-scrubber';
 import { SUPPORTED_FEATURES, type MetadataDelta, type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { MetadataFollower } from '@milena/metadata-follower';
 import { MirrorCoordinator } from '@milena/mirror-coordinator';
-import { MirrorFetchers, SourceClients, type SourceAccess } from '@milena/mirror-fetcher';
+import { MirrorFetchers, type SourceAccess } from '@milena/mirror-fetcher';
 import { randomUuid, success, type Endpoint, type Steps, type Uuid } from '@milena/model';
 import type { Cipher, Connector, ObjectStore, Platform, ServiceHost } from '@milena/platform';
 import { removeMetadataLog, snapshotTriggers, type MetadataLog } from '@milena/raft-driver';
@@ -37,10 +37,13 @@ import {
   BrokerStrays,
   type AbandonedReplicas,
   type BrokerDirectory,
+  type BrokerModule,
   type OpenedDirectory,
+  type PartitionObserver,
+  type RemoteReads,
 } from '@milena/replica-manager';
 import { RegistryChannel, SubjectIdCache } from '@milena/schema-registry-client';
-import { createBrokerShares, serveDeadLetters, serveShareStates, type HostedShares } from '@milena/share-coordinator';
+import { createBrokerShares, serveDeadLetters, serveShareStates, type BrokerShares } from '@milena/share-coordinator';
 import { addOrVerifyPartitions, serveTransactions, TransactionCoordinators } from '@milena/transaction-coordinator';
 import { serveBrokerAdmin } from './admin/broker-admin-service';
 import { serveBrokerBackup } from './admin/broker-backup-service';
@@ -115,19 +118,25 @@ export class BrokerServer {
   /** Undefined on a broker without tiered storage. */
   readonly backup: ClusterBackup | undefined;
   readonly mirrorCoordinator: MirrorCoordinator;
-  readonly sourceClients: SourceClients;
   readonly mirrorFetchers: MirrorFetchers;
+  readonly restartChecker: RestartChecker;
+  /** Whether the broker registers in ZooKeeper. In a migration it stays true after a KRaft controller has taken over. */
+  readonly #isZookeeperMode: boolean;
+  readonly #principal: string;
   readonly #incarnationId: Uuid;
   readonly #follower: MetadataFollower;
   readonly #lifecycle: BrokerLifecycle;
   readonly #lostBrokers: RecentlyFencedBrokers;
   readonly #replicas: BrokerReplicas;
-  readonly #groups: GroupCoordinators;
   readonly #transactions: TransactionCoordinators;
-  readonly #shares: HostedShares;
+  readonly #shares: BrokerShares & BrokerModule;
   readonly #subjectIds: SubjectIdCache;
   readonly #tieringReports: TieringReports | undefined;
-  readonly restartChecker: RestartChecker;
+  readonly #modules: readonly BrokerModule[];
+  readonly #observer: PartitionObserver;
+  readonly #image = (): MetadataImage => this.#follower.image;
+  readonly #brokerEpoch = (): number => this.#lifecycle.brokerEpoch;
+  readonly #server = (): EffectiveServerConfig => this.#effectiveConfig;
   #started: { readonly resolve: () => void; readonly reject: (error: Error) => void } | undefined;
   #hasFailed = false;
   /** The configuration including the dynamic broker configs. */
@@ -136,48 +145,34 @@ export class BrokerServer {
 
   /** Creates a broker and registers its services with the service host, which may then start listening. */
   constructor(private readonly options: BrokerServerOptions) {
-    const { platform, config, controllerChannel } = options;
+    const { platform, config, controllerChannel, connector, metadataLog, controllers: bootstrap = [] } = options;
     const { nodeId, clusterId } = config;
     const principal = `User:broker-${nodeId}`;
-    const brokerEpoch = (): number => this.#lifecycle.brokerEpoch;
-    const image = (): MetadataImage => this.#follower.image;
+    const image = this.#image;
+    const brokerEpoch = this.#brokerEpoch;
+    this.#principal = principal;
+    this.#isZookeeperMode = options.registrar !== undefined;
     this.#effectiveConfig = withoutDynamicConfigs(config.server);
     this.#incarnationId = randomUuid((count) => platform.random.bytes(count));
     this.#follower = this.#createFollower();
     this.#lostBrokers = new RecentlyFencedBrokers(platform.clock);
-    this.#lifecycle = this.#createLifecycle(principal);
+    this.#lifecycle = this.#createLifecycle();
     const waitForMetadata: BrokerContext['waitForMetadata'] = (offset, timeoutMs) =>
       this.#follower.waitFor(this.#ownOffset(offset), timeoutMs);
     const producerIds = new ProducerIdManager({ nodeId, principal, brokerEpoch, controllerChannel, image });
-    const replicas = (): BrokerReplicas => this.#replicas;
-    const coordinated = { ...options, image, waitForMetadata, logDirectoryPath: options.stateDir, replicas };
-    this.#groups = new GroupCoordinators(coordinated);
-    this.#transactions = new TransactionCoordinators({ ...coordinated, groups: this.#groups, producerIds });
-    this.#shares = createBrokerShares({ ...coordinated, groups: this.#groups });
+    const caller = { platform, config, image, controllerChannel, waitForMetadata };
+    const coordinated = { ...caller, logDirectoryPath: options.stateDir, replicas: () => this.#replicas };
+    const groups = new GroupCoordinators(coordinated);
+    this.#transactions = new TransactionCoordinators({ ...coordinated, connector, groups, producerIds });
+    this.#shares = createBrokerShares({ ...coordinated, connector, groups });
     this.#subjectIds = this.#createSubjectIds();
-    this.remoteLogs = this.#createRemoteLogs(principal);
-    const coordinators = [this.#groups, this.#transactions, this.#shares];
-    const remoteReads = this.#createRemoteReads();
+    this.remoteLogs = this.#createRemoteLogs();
+    const { remoteLogs } = this;
+    const remoteReads = remoteLogs && createRemoteReads({ platform, remoteLogs, image, server: this.#server });
     this.remoteReader = remoteReads?.reader;
-    this.#replicas = new BrokerReplicas({
-      ...options,
-      remoteReads,
-      principal,
-      image,
-      brokerEpoch,
-      allowsFastFencing: () => this.#lifecycle.allowsFastFencing,
-      onUnreplicatedWrite: () => this.#lifecycle.unreplicatedWrite(),
-      reportsDirectories: options.registrar === undefined,
-      observer: observers([...coordinators, this.remoteLogs].flatMap((each) => each?.observer ?? [])),
-      remoteLogs: this.remoteLogs,
-      onCorruption: (partition, at) => this.scrubber.readFailed(partition, at),
-      verifyWithCoordinator: (beginning) => addOrVerifyPartitions(this.#transactions, beginning),
-      subjectIds: this.#subjectIds,
-      onDirectoryFailed: (directory, error) => this.#directoryFailed(directory, toError(error)),
-    });
-    this.scrubber = new LogScrubber({ ...options, principal, image, brokerEpoch, replicas: this.#replicas });
-    this.sourceClients = new SourceClients({ platform, access: options.sourceAccess });
-    this.mirrorFetchers = this.#createMirrorFetchers(principal);
+    this.#replicas = this.#createReplicas(remoteReads);
+    this.scrubber = this.#createScrubber();
+    this.mirrorFetchers = this.#createMirrorFetchers();
     this.#tieringReports = this.#createTieringReports();
     this.context = {
       nodeId,
@@ -191,23 +186,39 @@ export class BrokerServer {
       producerIds,
       lostBrokers: this.#lostBrokers,
       tieringDescriber: () => this.#tieringReports?.describer(),
-      groups: this.#groups,
+      groups,
       transactions: this.#transactions,
       shares: this.#shares,
       controllerChannel,
-      quorum: createQuorumLeaderChannel({ ...options, bootstrap: options.controllers ?? [] }),
+      quorum: createQuorumLeaderChannel({ platform, connector, metadataLog, bootstrap }),
       image,
       waitForMetadata,
     };
     this.restartChecker = this.#createRestartChecker();
     this.backup = this.#createBackup();
-    this.mirrorCoordinator = this.#createMirrorCoordinator(principal);
+    this.mirrorCoordinator = this.#createMirrorCoordinator();
+    this.#modules = this.#listModules().filter((module) => module !== undefined);
+    this.#observer = observers(this.#modules.flatMap(({ observer }) => observer ?? []));
     this.#serveRpcs();
     this.handleRequest = options.requestHandler(this.context);
   }
 
+  /** The modules of the broker; undefined for one that is turned off. `BrokerModule` describes what the order means. */
+  #listModules(): readonly (BrokerModule | undefined)[] {
+    return [
+      this.scrubber,
+      this.remoteLogs,
+      this.mirrorFetchers,
+      this.context.groups,
+      this.#transactions,
+      this.#shares,
+      this.backup,
+      this.mirrorCoordinator,
+    ];
+  }
+
   #createFollower(): MetadataFollower {
-    const { platform, config, metadataLog, registrar } = this.options;
+    const { platform, config, metadataLog } = this.options;
     // Records before this incarnation's registration are history: acting on them would mean leading in stale epochs.
     const isOwnRegistration = (record: MetadataRecord): boolean =>
       record.type === 'RegisterBrokerRecord' && record.incarnationId === this.#incarnationId;
@@ -216,7 +227,7 @@ export class BrokerServer {
       metadataLog,
       onCommittedLeaderChange() {},
       onLocalReplayDone: undefined,
-      publishFrom: registrar === undefined ? isOwnRegistration : undefined,
+      publishFrom: this.#isZookeeperMode ? undefined : isOwnRegistration,
       publish: (delta, newest) => this.#published(delta, newest),
       onLeaderChange: () => this.#lifecycle.controllerChanged(),
       snapshots: { metadataLog, triggers: snapshotTriggers(config.server), logger: platform.logger },
@@ -228,19 +239,13 @@ export class BrokerServer {
    * controller. Rejects with `BrokerStartFailure` if the cluster rejects the broker or the object store belongs to another
    * cluster, and with an Error if the broker is stopped first.
    */
-  start(): Promise<void> {
-    this.#groups.start();
-    this.#transactions.start();
-    this.#shares.start();
+  async start(): Promise<void> {
+    const ready = new Promise<void>((resolve, reject) => (this.#started = { resolve, reject }));
+    const started = this.#modules.map((module) => module.start(ready));
     this.#replicas.start();
     this.#follower.start();
     this.#lifecycle.start();
-    const isReady = new Promise<void>((resolve, reject) => {
-      this.#started = { resolve, reject };
-      this.#resolveStartIfReady();
-    });
-    const { remoteLogs } = this;
-    return remoteLogs === undefined ? isReady : isReady.then(() => remoteLogs.start());
+    await Promise.all([ready, ...started]);
   }
 
   /** Whether the broker is registered, unfenced and caught up, and a heartbeat succeeded within the session timeout. */
@@ -288,19 +293,12 @@ export class BrokerServer {
     this.context.quorum.close();
     this.restartChecker.close();
     this.#subjectIds.close();
-    this.backup?.close();
-    this.mirrorCoordinator.close();
-    this.remoteLogs?.close();
-    this.mirrorFetchers.close();
-    this.sourceClients.close();
+    const closing = this.#modules.toReversed().flatMap((module) => (module.closesAfterReplicas ? [] : module.close()));
     this.#follower.close();
-    await isGone;
-    await this.scrubber.close();
+    await Promise.all([isGone, ...closing]);
     this.remoteReader?.close();
     await this.#replicas.stop();
-    await this.#groups.stop();
-    await this.#transactions.stop();
-    await this.#shares.stop();
+    for (const module of this.#modules) if (module.closesAfterReplicas) await module.close();
     // A broker that never registered has not written to its logs, so its previous clean shutdown still counts.
     await this.#closeDirectories(brokerEpoch < 0 ? this.#cleanShutdownEpoch : brokerEpoch);
     this.options.platform.logger.info('broker stopped');
@@ -351,77 +349,95 @@ export class BrokerServer {
     const { platform, connector, config } = this.options;
     return new SubjectIdCache({
       platform,
-      channel: new RegistryChannel({ connector, image: () => this.#follower.image }),
+      channel: new RegistryChannel({ connector, image: this.#image }),
       backoffMs: config.server.number('schema.validation.lookup.backoff.ms'),
       timeoutMs: config.server.number('schema.validation.lookup.timeout.ms'),
       refreshMs: config.server.number('schema.validation.refresh.ms'),
     });
   }
 
-  #createRemoteLogs(principal: string): RemoteLogManager | undefined {
+  #createReplicas(remoteReads: RemoteReads | undefined): BrokerReplicas {
+    const { options } = this;
+    return new BrokerReplicas({
+      platform: options.platform,
+      config: options.config,
+      connector: options.connector,
+      serviceHost: options.serviceHost,
+      controllerChannel: options.controllerChannel,
+      logDirectories: options.logDirectories,
+      unopenedDirectories: options.unopenedDirectories ?? [],
+      abandonedReplicas: options.abandonedReplicas,
+      isZookeeperMode: this.#isZookeeperMode,
+      principal: this.#principal,
+      image: this.#image,
+      brokerEpoch: this.#brokerEpoch,
+      allowsFastFencing: () => this.#lifecycle.allowsFastFencing,
+      onUnreplicatedWrite: () => this.#lifecycle.unreplicatedWrite(),
+      observer: () => this.#observer,
+      remoteLogs: this.remoteLogs,
+      remoteReads,
+      onCorruption: (partition, at) => this.scrubber.readFailed(partition, at),
+      verifyWithCoordinator: (beginning) => addOrVerifyPartitions(this.#transactions, beginning),
+      subjectIds: this.#subjectIds,
+      onDirectoryFailed: (directory, error) => this.#directoryFailed(directory, toError(error)),
+    });
+  }
+
+  #createScrubber(): LogScrubber {
+    const { platform, config, connector, serviceHost, controllerChannel } = this.options;
+    const broker = { platform, config, controllerChannel, principal: this.#principal, brokerEpoch: this.#brokerEpoch };
+    return new LogScrubber({ ...broker, connector, serviceHost, image: this.#image, replicas: this.#replicas });
+  }
+
+  #createRemoteLogs(): RemoteLogManager | undefined {
     const { platform, config, controllerChannel: channel, remoteStore: store, restoreStore } = this.options;
     if (store === undefined) return undefined;
-    const brokerEpoch = (): number => this.#lifecycle.brokerEpoch;
+    const broker = { nodeId: config.nodeId, principal: this.#principal, brokerEpoch: this.#brokerEpoch };
     return new RemoteLogManager({
       platform,
       config,
-      server: () => this.#effectiveConfig,
+      server: this.#server,
       store,
       isRestoreSource: restoreStore?.url === store.url,
       incarnationId: this.#incarnationId,
       resign: (partition) => this.scrubber.resign(partition),
-      controller: new RemoteLogClient({ channel, nodeId: config.nodeId, principal, brokerEpoch }),
-      image: () => this.#follower.image,
+      controller: new RemoteLogClient({ ...broker, channel }),
+      image: this.#image,
       hosted: () => this.#replicas.hosted,
       tieredBrokersMetadataOffset: () => this.#lifecycle.tieredBrokersMetadataOffset,
     });
   }
 
-  #createMirrorFetchers(principal: string): MirrorFetchers {
+  #createMirrorFetchers(): MirrorFetchers {
+    const { platform, config, controllerChannel, sourceAccess } = this.options;
     return new MirrorFetchers({
-      ...this.options,
-      principal,
-      brokerEpoch: () => this.#lifecycle.brokerEpoch,
+      platform,
+      config,
+      controllerChannel,
+      sourceAccess,
+      principal: this.#principal,
+      brokerEpoch: this.#brokerEpoch,
       leaders: this.#replicas.mirrors,
       replicas: this.#replicas,
       partition: (topicId, index) => this.#replicas.hosted.byId(topicId, index),
-      sources: this.sourceClients,
     });
-  }
-
-  #createRemoteReads() {
-    const { platform } = this.options;
-    const current = { image: () => this.#follower.image, server: () => this.#effectiveConfig };
-    return this.remoteLogs && createRemoteReads({ platform, remoteLogs: this.remoteLogs, ...current });
   }
 
   #createBackup(): ClusterBackup | undefined {
     if (this.remoteLogs === undefined) return undefined;
     const { store, ownership } = this.remoteLogs;
     const { connector, restoreStore: source, backupCipher: cipher } = this.options;
-    const {
-      platform,
-      config,
-      image,
-      controllerChannel,
-      waitForMetadata,
-      groups,
-      replicaManager: replicas,
-    } = this.context;
-    const broker = { platform, config, image, controllerChannel, waitForMetadata, connector, groups, replicas };
-    return new ClusterBackup({ ...broker, store, source, cipher, ownership });
+    const { platform, config, image, controllerChannel, waitForMetadata, groups } = this.context;
+    const broker = { platform, config, image, controllerChannel, waitForMetadata, connector, groups };
+    return new ClusterBackup({ ...broker, replicas: this.#replicas, store, source, cipher, ownership });
   }
 
-  #createMirrorCoordinator(principal: string): MirrorCoordinator {
+  #createMirrorCoordinator(): MirrorCoordinator {
+    const { connector } = this.options;
     const { platform, config, image, controllerChannel, waitForMetadata, groups } = this.context;
-    const broker = { platform, config, image, controllerChannel, waitForMetadata, groups, principal };
-    const { sourceClients, options } = this;
-    return new MirrorCoordinator({
-      ...broker,
-      sourceClients,
-      connector: options.connector,
-      server: () => this.#effectiveConfig,
-    });
+    const broker = { platform, config, image, controllerChannel, waitForMetadata, connector, groups };
+    const sourceClients = this.mirrorFetchers.sources;
+    return new MirrorCoordinator({ ...broker, principal: this.#principal, server: this.#server, sourceClients });
   }
 
   #createTieringReports(): TieringReports | undefined {
@@ -431,28 +447,27 @@ export class BrokerServer {
   }
 
   #createRestartChecker(): RestartChecker {
-    const { quorum } = this.context;
-    return new RestartChecker({ ...this.options, follower: this.#follower, quorum, isReady: () => this.ready });
+    const { platform, config, connector, metadataLog } = this.options;
+    const broker = { follower: this.#follower, quorum: this.context.quorum, isReady: () => this.ready };
+    return new RestartChecker({ ...broker, platform, config, connector, metadataLog });
   }
 
-  #createLifecycle(principal: string): BrokerLifecycle {
-    const {
-      platform,
-      config,
-      metadataLog,
-      lifecycleChannel,
-      registrar = this.#createRegistrar(principal),
-    } = this.options;
+  #createLifecycle(): BrokerLifecycle {
+    const { platform, config, metadataLog, lifecycleChannel, registrar = this.#createRegistrar() } = this.options;
+    const { clock, timers, logger, tracer, meter } = platform;
     const { nodeId, server, limits } = config;
-    platform.meter.gauge(
+    meter.gauge(
       'milena_broker_fast_fencing_allowed',
       '1 if the controller may fence this broker after broker.fast.fencing.timeout.ms, else 0.',
       () => (this.#lifecycle.allowsFastFencing ? 1 : 0),
     );
     return new BrokerLifecycle({
-      ...platform,
+      clock,
+      timers,
+      logger,
+      tracer,
       nodeId,
-      principal,
+      principal: this.#principal,
       channel: lifecycleChannel,
       registrar,
       heartbeatIntervalMs: server.number('broker.heartbeat.interval.ms'),
@@ -467,7 +482,7 @@ export class BrokerServer {
       knowsRegistration: (brokerEpoch) => this.#follower.image.broker(nodeId)?.epoch === brokerEpoch,
       minInsyncReplicas: () => this.#effectiveConfig.number('min.insync.replicas'),
       onRegistered: () => {
-        if (this.options.registrar !== undefined) this.#removeMetadataLog();
+        if (this.#isZookeeperMode) this.#removeMetadataLog();
         this.#resolveStartIfReady();
       },
       onRejected: (failure) => this.#registrationRejected(failure),
@@ -493,18 +508,20 @@ export class BrokerServer {
     return cleanShutdownEpochOf(logDirectories, unopenedDirectories.length > 0);
   }
 
-  #createRegistrar(principal: string): Registrar {
+  #createRegistrar(): Registrar {
     const { platform, config, metadataLog, lifecycleChannel, logDirectories } = this.options;
     const { nodeId, clusterId, listeners, rack, server } = config;
     const machineId = server.string('broker.machine.id');
     return new BrokerRegistrar({
-      ...platform,
+      clock: platform.clock,
+      timers: platform.timers,
+      logger: platform.logger,
       channel: lifecycleChannel,
       controllerEpoch: () => metadataLog.leader().epoch,
       logId: () => metadataLog.identity().logId,
       duplicateIdTimeoutMs: server.number('broker.session.timeout.ms') + server.number('broker.heartbeat.interval.ms'),
       request: {
-        principal,
+        principal: this.#principal,
         clusterId,
         brokerId: nodeId,
         incarnationId: this.#incarnationId,
@@ -522,14 +539,7 @@ export class BrokerServer {
   *#published(delta: MetadataDelta, image: MetadataImage): Steps {
     this.#lostBrokers.apply(delta, image);
     yield* this.#replicas.apply(delta, image);
-    this.scrubber.apply(delta, image);
-    this.remoteLogs?.apply(delta);
-    this.mirrorFetchers.apply(delta, image);
-    this.#groups.apply(delta);
-    this.#transactions.replicasKnown();
-    this.#shares.apply(delta);
-    this.backup?.apply(delta, image);
-    this.mirrorCoordinator.apply(delta, image);
+    for (const module of this.#modules) module.apply(delta, image);
     const { config, onConfigured } = this.options;
     if (isServerConfigChanged(delta, config.nodeId)) {
       this.#effectiveConfig = layeredServerConfig(serverConfigLayers(image, config));
@@ -565,10 +575,10 @@ export class BrokerServer {
   #directoryFailed(directory: BrokerDirectory, error: Error): void {
     if (directory.failure !== undefined) return;
     directory.fail(error);
-    const { registrar, stateDir, staysWithoutLogs, platform } = this.options;
+    const { stateDir, staysWithoutLogs, platform } = this.options;
     const { directories } = this.#replicas;
     const { path } = directory;
-    const isLast = directories.online().length === 0 || path === stateDir || registrar !== undefined;
+    const isLast = directories.online().length === 0 || path === stateDir || this.#isZookeeperMode;
     if (!isLast) platform.logger.error('log directory failed and is offline until restart', { path, error });
     else if (staysWithoutLogs !== true) return this.#failed(error);
     else {

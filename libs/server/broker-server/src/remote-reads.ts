@@ -24,8 +24,13 @@ export function createRemoteReads({
   server,
 }: RemoteReadsOptions): RemoteReads & { readonly reader: RemoteLogReader } {
   let current = { server: server(), settings: readerSettings(server()) };
+  const { clock, timers, logger, meter, tracer } = platform;
   const reader = new RemoteLogReader({
-    ...platform,
+    clock,
+    timers,
+    logger,
+    meter,
+    tracer,
     store: remoteLogs.store,
     settings() {
       if (current.server !== server()) current = { server: server(), settings: readerSettings(server()) };

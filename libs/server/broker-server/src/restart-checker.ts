@@ -26,7 +26,8 @@ export class RestartChecker {
   readonly #peers: BrokerPeers;
 
   constructor(private readonly options: RestartCheckerOptions) {
-    this.#peers = new BrokerPeers({ ...options, image: () => options.follower.image }, 'restart check');
+    const { connector, config, follower } = options;
+    this.#peers = new BrokerPeers({ connector, config, image: () => follower.image }, 'restart check');
   }
 
   /** `supervisedIds` are the node ids of all brokers of the supervisor, which stop together with this one. */

@@ -5,6 +5,7 @@ import type { Result } from '@milena/model';
 import type { Connector, ObjectStore } from '@milena/platform';
 import type * as Rpc from '@milena/proto/broker/broker_backup';
 import { retryingStore } from '@milena/remote-log';
+import type { BrokerModule } from '@milena/replica-manager';
 import type { BackupContext } from './backup-context';
 import { BackupWriter } from './backup/backup-writer';
 import { commitRestoredOffsets } from './restore/offset-restorer';
@@ -17,7 +18,9 @@ export interface ClusterBackupOptions extends Omit<BackupContext, 'peers' | 'sig
 }
 
 /** One broker's part in the backup of its cluster, and in the restore of a backup (decision 87). */
-export class ClusterBackup {
+export class ClusterBackup implements BrokerModule {
+  readonly observer = undefined;
+  readonly closesAfterReplicas = false;
   readonly restores: Pick<RestoreRunner, 'start' | 'read' | 'isRunning'>;
   readonly #stopping = new AbortController();
   readonly #peers: BrokerPeers;
@@ -37,6 +40,8 @@ export class ClusterBackup {
   get status(): Plain<Rpc.BackupStatus> {
     return { ...this.#writer.status, restoring: this.restores.isRunning };
   }
+
+  start(): void {}
 
   /** Applies a metadata delta, after the replicas and the coordinators have. */
   apply(delta: MetadataDelta, image: MetadataImage): void {

@@ -59,7 +59,12 @@ import {
   type TransactionEnd,
   type Uuid,
 } from '@milena/model';
-import { verifyWithCoordinator, type PartitionObserver, type BrokerReplicas } from '@milena/replica-manager';
+import {
+  verifyWithCoordinator,
+  type BrokerModule,
+  type BrokerReplicas,
+  type PartitionObserver,
+} from '@milena/replica-manager';
 import type { TransactionMarker } from '@milena/replication';
 import { ActiveCoordinator, type GroupOperation, type CoordinatorParts } from './active-coordinator';
 import { registerCoordinatorMetrics } from './coordinator-metrics';
@@ -85,7 +90,8 @@ export interface GroupCoordinatorsOptions extends CoordinatorTopicOptions {
  * COORDINATOR_LOAD_IN_PROGRESS, which Heartbeat reports as NONE and SyncGroup as REBALANCE_IN_PROGRESS. A response that
  * reflects a change is sent only after the change is committed with acks=all.
  */
-export class GroupCoordinators {
+export class GroupCoordinators implements BrokerModule {
+  readonly closesAfterReplicas = true;
   readonly #topic: CoordinatorTopic;
   readonly #environment: GroupEnvironment;
   readonly #settings: GroupSettings;
@@ -141,8 +147,8 @@ export class GroupCoordinators {
     if (topics.length > 0) this.#partitions.whenLoaded((coordinator) => coordinator.topicsDeleted(topics));
   }
 
-  /** Stops the coordinators. Call after the replicas have stopped; resolves when the store is closed. */
-  stop(): Promise<void> {
+  /** Stops the coordinators. Resolves when the store is closed. */
+  close(): Promise<void> {
     return this.#partitions.stop();
   }
 

@@ -11,7 +11,7 @@ import type {
   ReadChecksumsRequest,
   ReadChecksumsResponse,
 } from '@milena/proto/broker/replica_checksums';
-import { Throttler, type Partition } from '@milena/replica-manager';
+import { Throttler, type BrokerModule, type Partition } from '@milena/replica-manager';
 import { BackgroundScan } from './background-scan';
 import { CorruptionTracker, type CorruptRangeStatus } from './corruption-tracker';
 import { RepairQueue } from './repair-queue';
@@ -29,7 +29,9 @@ export interface LogScrubberOptions extends Omit<ScrubberContext, 'server'>, Res
 }
 
 /** Finds corrupt ranges in the logs of a broker, and repairs them from other replicas (decision 66). */
-export class LogScrubber {
+export class LogScrubber implements BrokerModule {
+  readonly observer = undefined;
+  readonly closesAfterReplicas = false;
   readonly #peers: BrokerPeers;
   readonly #tracker: CorruptionTracker;
   readonly #repairs: RepairQueue;
@@ -64,7 +66,8 @@ export class LogScrubber {
     serviceHost.unary(readRangeRpc.method, (request) => this.#readRange(request));
   }
 
-  /** Applies metadata, after the replicas have. */
+  start(): void {}
+
   apply(delta: MetadataDelta, image: MetadataImage): void {
     const { config, replicas } = this.options;
     if (this.#hasMetadata && !isServerConfigChanged(delta, config.nodeId)) return;

@@ -5,6 +5,7 @@ import { linkCoordinator } from '@milena/mirror';
 import { failure, success, type Result } from '@milena/model';
 import type { Connector } from '@milena/platform';
 import type * as Rpc from '@milena/proto/broker/broker_mirror_coordinator';
+import type { BrokerModule } from '@milena/replica-manager';
 import type { CoordinatorContext } from './coordinator-context';
 import { OffsetCommitter } from './groups/offset-committer';
 import { OffsetRewinder } from './groups/offset-rewinder';
@@ -17,7 +18,9 @@ export interface MirrorCoordinatorOptions extends Omit<CoordinatorContext, 'peer
 }
 
 /** One broker's part in the coordination of mirror links (decision 89). Its methods are `MirrorCoordinatorService`. */
-export class MirrorCoordinator {
+export class MirrorCoordinator implements BrokerModule {
+  readonly observer = undefined;
+  readonly closesAfterReplicas = false;
   /** By link id. */
   readonly #workers = new Map<string, LinkWorker>();
   readonly #peers: BrokerPeers;
@@ -33,6 +36,8 @@ export class MirrorCoordinator {
     this.#rewinder = new OffsetRewinder(this.#context);
     registerLinkMetrics(this.#context, () => this.#workers.values());
   }
+
+  start(): void {}
 
   /** Applies a metadata delta: takes over the links that are now this broker's, and gives up the others. */
   apply(delta: MetadataDelta, image: MetadataImage): void {

@@ -1,3 +1,3 @@
 export { MirrorFetchers } from './mirror-fetchers';
 export type { SourceAccess } from './source-access';
-export { SourceClients } from './source-clients';
+export type { SourceClients } from './source-clients';

@@ -3,14 +3,15 @@ import type { MetadataDelta, MetadataImage } from '@milena/metadata';
 import { followsSource } from '@milena/mirror';
 import { failure, ZERO_OFFSET, type Result, type Uuid } from '@milena/model';
 import { RateLimitedWarning, type Platform } from '@milena/platform';
-import type { MirrorLeader, MirrorLeaders, Partition, ReplicaManager } from '@milena/replica-manager';
+import type { BrokerModule, MirrorLeader, MirrorLeaders, Partition, ReplicaManager } from '@milena/replica-manager';
 import { CutoverReporter } from './cutover-reporter';
 import { fetchSettings, type FetcherContext } from './fetcher-context';
 import { LinkFetcher } from './link-fetcher';
 import { registerMirrorMetrics } from './mirror-metrics';
 import { MirrorReporter, type MirrorReporterOptions } from './mirror-reporter';
 import { MirroredPartition, type MirrorPartitionStatus } from './mirrored-partition';
-import type { SourceClients } from './source-clients';
+import type { SourceAccess } from './source-access';
+import { SourceClients } from './source-clients';
 import { verifyPartition, type VerifyRequest, type VerifyResponse } from './verify-partition';
 
 export interface MirrorFetchersOptions extends MirrorReporterOptions {
@@ -20,11 +21,16 @@ export interface MirrorFetchersOptions extends MirrorReporterOptions {
   readonly replicas: Pick<ReplicaManager, 'fetch'>;
   /** Finds a local replica. Unlike `leaders`, it also finds the partitions of a promoted topic. */
   readonly partition: (topicId: Uuid, index: number) => Partition | undefined;
-  readonly sources: SourceClients;
+  /** Undefined on a broker that cannot open connections to other clusters. */
+  readonly sourceAccess: SourceAccess | undefined;
 }
 
 /** Fetches the partitions of read-only mirror topics that a broker leads from their source clusters (decision 88). */
-export class MirrorFetchers {
+export class MirrorFetchers implements BrokerModule {
+  readonly observer = undefined;
+  readonly closesAfterReplicas = false;
+  /** The clients of the source clusters, which the link coordinator uses too. */
+  readonly sources: SourceClients;
   readonly #context: FetcherContext;
   readonly #cutovers: CutoverReporter;
   readonly #links = new Map<Uuid, LinkFetcher>();
@@ -34,7 +40,9 @@ export class MirrorFetchers {
   #isClosed = false;
 
   constructor(private readonly options: MirrorFetchersOptions) {
-    const { platform, config, sources, leaders } = options;
+    const { platform, config, sourceAccess, leaders } = options;
+    const sources = new SourceClients({ platform, access: sourceAccess });
+    this.sources = sources;
     const failureWarning = new RateLimitedWarning({
       logger: platform.logger,
       monotonicMs: () => platform.clock.monotonicMs(),
@@ -53,7 +61,8 @@ export class MirrorFetchers {
     });
   }
 
-  /** Applies a metadata change. Call it after the replica manager has applied the change. */
+  start(): void {}
+
   apply(delta: MetadataDelta, image: MetadataImage): void {
     if (this.#isClosed) return;
     const before = this.#image;
@@ -96,10 +105,11 @@ export class MirrorFetchers {
     for (const fetcher of this.#links.values()) fetcher.close();
     this.#cutovers.close();
     this.#context.reporter.close();
+    this.sources.close();
   }
 
   #updateLinks(image: MetadataImage): void {
-    this.options.sources.update((id) => image.mirrorLink(id));
+    this.sources.update((id) => image.mirrorLink(id));
     for (const [id, fetcher] of this.#links) {
       if (image.mirrorLink(id) !== undefined) continue;
       fetcher.close();

@@ -3,9 +3,23 @@ import type { EffectiveServerConfig } from '@milena/config-schema';
 import type { RemoteLogClient } from '@milena/controller-client';
 import { storeGeneration, type MetadataDelta, type MetadataImage } from '@milena/metadata';
 import { failure, success, type RemoteLogState, type Result, type TopicPartition, type Uuid } from '@milena/model';
-import { RateLimitedWarning, Waiters, type ObjectStore, type Platform, type Timer } from '@milena/platform';
+import {
+  ConcurrencyLimiter,
+  RateLimitedWarning,
+  Waiters,
+  type ObjectStore,
+  type Platform,
+  type Timer,
+} from '@milena/platform';
 import { hasSegments, retryingStore } from '@milena/remote-log';
-import type { BrokerReplicas, PartitionObserver, RemoteLogs, RestartPoint, TieredPartition } from '@milena/replica-manager';
+import type {
+  BrokerModule,
+  BrokerReplicas,
+  PartitionObserver,
+  RemoteLogs,
+  RestartPoint,
+  TieredPartition,
+} from '@milena/replica-manager';
 import { DeletedTopics } from './garbage/deleted-topics';
 import { ObjectDeleter } from './garbage/object-deleter';
 import { UnknownPartitions } from './garbage/unknown-partitions';
@@ -25,7 +39,6 @@ import type {
 import { HEARTBEAT_INTERVAL_MS_MAX } from './store/compare-heartbeats';
 import { ObservedStore } from './store/observed-store';
 import { StoreOwnership } from './store/store-ownership';
-import { TaskQueue } from './task-queue';
 import { UploadThrottle } from './upload-throttle';
 
 /** A store that takes longer to return the owner object counts as unreachable for the start of the broker. */
@@ -52,7 +65,7 @@ export interface RemoteLogManagerOptions {
 }
 
 /** Tiered storage on one broker, except for reads: uploads, remote retention and garbage collection (decision 86). */
-export class RemoteLogManager implements RemoteLogs, RemoteLogStatus {
+export class RemoteLogManager implements BrokerModule, RemoteLogs, RemoteLogStatus {
   /** The store, with metrics and a status. All other users on this broker should call it through this object. */
   readonly store: ObservedStore;
   /** Whether this broker may write to the store and delete from it. */
@@ -62,15 +75,13 @@ export class RemoteLogManager implements RemoteLogs, RemoteLogStatus {
     committed() {},
     removed: (partition) => this.#leaders.removed(partition),
   };
+  readonly closesAfterReplicas = false;
   readonly #abort = new AbortController();
   readonly #context: BrokerContext;
   readonly #leaders: RemoteLogLeaders;
   readonly #deletedTopics: DeletedTopics;
   readonly #unknown: UnknownPartitions;
-  readonly #restarts = new TaskQueue<() => Promise<void>>(
-    (run) => run(),
-    () => RESTARTS_MAX,
-  );
+  readonly #restarts = new ConcurrencyLimiter(() => RESTARTS_MAX);
   #timer: Timer | undefined;
 
   constructor(private readonly options: RemoteLogManagerOptions) {
@@ -129,10 +140,11 @@ export class RemoteLogManager implements RemoteLogs, RemoteLogStatus {
   }
 
   /**
-   * Verifies the owner of the store and starts the periodic work. The broker must be registered and caught up. Rejects
-   * with `BrokerStartFailure` if the store belongs to another cluster, but not if it is unreachable.
+   * Once the broker is ready, verifies the owner of the store and starts the periodic work. Rejects with
+   * `BrokerStartFailure` if the store belongs to another cluster, but not if it is unreachable.
    */
-  async start(): Promise<void> {
+  async start(ready: Promise<void>): Promise<void> {
+    await ready;
     const { platform } = this.options;
     this.#tick();
     const checked = new Waiters();
@@ -142,7 +154,6 @@ export class RemoteLogManager implements RemoteLogs, RemoteLogStatus {
     if (state === 'foreign-owner') throw new BrokerStartFailure('INCONSISTENT_CLUSTER_ID', lastError?.message ?? state);
   }
 
-  /** Applies metadata, after the replicas have. */
   apply(delta: MetadataDelta): void {
     if (this.#timer === undefined) return;
     this.ownership.apply(delta);
@@ -230,7 +241,7 @@ export class RemoteLogManager implements RemoteLogs, RemoteLogStatus {
     const { topic, partition } = topicPartition;
     const { traffic } = this.#context;
     return new Promise((resolve) => {
-      this.#restarts.add(async () => {
+      this.#restarts.schedule(async () => {
         const access = { store: this.store, partition: { topicId, partition }, signal: this.#abort.signal };
         const point = await readRestartPoint(access, { state, from }, this.ownership);
         traffic.add(topic, 'restartRequests', 1);
@@ -240,10 +251,14 @@ export class RemoteLogManager implements RemoteLogs, RemoteLogStatus {
     });
   }
 
-  hasSegments({ topicId, topicPartition }: TieredPartition, state: RemoteLogState, range: { from: number; to: number }): Promise<boolean> {
+  hasSegments(
+    { topicId, topicPartition }: TieredPartition,
+    state: RemoteLogState,
+    range: { from: number; to: number },
+  ): Promise<boolean> {
     const partition = { topicId, partition: topicPartition.partition };
     return new Promise((resolve) => {
-      this.#restarts.add(async () => {
+      this.#restarts.schedule(async () => {
         const found = await hasSegments({ store: this.store, partition, signal: this.#abort.signal }, state, range);
         // A sweep names the missing objects in the health report.
         if (found.ok && !found.value) this.#leaderOf(topicId, partition.partition)?.suspectGarbage();

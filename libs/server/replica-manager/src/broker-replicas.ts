@@ -2,13 +2,7 @@ import { isServerConfigChanged, serverConfigLayers, type BrokerConfig } from '@m
 import { layeredServerConfig, withoutDynamicConfigs, type EffectiveServerConfig } from '@milena/config-schema';
 import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { LogAppend } from '@milena/log-store';
-import {
-  isActiveBroker,
-  machineLookup,
-  METADATA_VERSION_FEATURE,
-  type MetadataDelta,
-  type MetadataImage,
-} from '@milena/metadata';
+import { isActiveBroker, machineLookup, type MetadataDelta, type MetadataImage } from '@milena/metadata';
 import { reservedTopicError } from '@milena/mirror';
 import type { Offset, Result, Steps } from '@milena/model';
 import type { Connector, Platform, ServiceHost } from '@milena/platform';
@@ -70,8 +64,8 @@ export interface ReplicaManagerOptions {
   readonly principal: string;
   readonly logDirectories: readonly OpenedDirectory[];
   readonly unopenedDirectories?: readonly string[];
-  /** Whether to report the replicas' log directories to the controller (KIP-858). False in ZooKeeper mode. */
-  readonly reportsDirectories: boolean;
+  /** In ZooKeeper mode, log directories are neither reported to the controller (KIP-858) nor cordoned. */
+  readonly isZookeeperMode: boolean;
   readonly abandonedReplicas?: AbandonedReplicas | undefined;
   readonly connector: Connector;
   readonly serviceHost: ServiceHost;
@@ -90,8 +84,8 @@ export interface ReplicaManagerOptions {
   readonly remoteLogs: RemoteLogs | undefined;
   /** Undefined on a broker without tiered storage. */
   readonly remoteReads: RemoteReads | undefined;
-  /** Notified of role changes, high watermark changes and removals of the replicas. */
-  readonly observer: PartitionObserver;
+  /** Returns the observer of the replicas. Not called before the first `apply`. */
+  readonly observer: () => PartitionObserver;
   /** Called when a read of a log has found a corrupt batch at offset `at`. */
   readonly onCorruption: (partition: Partition, at: Offset) => void;
   readonly onDirectoryFailed: (directory: BrokerDirectory, error: unknown) => void;
@@ -134,60 +128,58 @@ export class BrokerReplicas implements ReplicaManager {
 
   /** Creates a broker's replica manager and registers `ReplicaService` with the service host. */
   constructor(private readonly options: ReplicaManagerOptions) {
-    const { platform, config, image } = options;
-    const { limits, server } = config;
+    const { platform, config, image, principal, brokerEpoch, controllerChannel, connector, remoteReads } = options;
+    const { clock, timers, random, disk, compressor, logger, tracer, meter } = platform;
+    const { nodeId, limits, server } = config;
     this.#isRackAware = (server.string('replica.selector.class') ?? '') !== '';
     this.#throttles = {
-      leader: new ReplicationThrottles({ ...platform, side: 'leader' }),
-      follower: new ReplicationThrottles({ ...platform, side: 'follower' }),
+      leader: new ReplicationThrottles({ clock, timers, logger, meter, side: 'leader' }),
+      follower: new ReplicationThrottles({ clock, timers, logger, meter, side: 'follower' }),
     };
     this.#hosted = new HostedPartitions(image);
     this.mirrors = new MirrorLeaders(this.#hosted);
     this.logs = createReplicaLogs(this.#hosted);
     const topicExists = (topic: string): boolean => image().topicByName(topic) !== undefined;
-    this.throughput = new ThroughputSampler({ ...platform, traffic: this.#traffic, topicExists });
-    this.#queries = new PartitionQueries(this.#hosted, { ...platform, remoteReads: options.remoteReads });
+    this.throughput = new ThroughputSampler({ clock, timers, traffic: this.#traffic, topicExists });
+    this.#queries = new PartitionQueries(this.#hosted, { clock, compressor, remoteReads });
     this.#pendingAcks = new ProducePurgatory(platform, limits.pendingProduceMax);
     const isAlive = (brokerId: number): boolean => image().broker(brokerId)?.fenced === false;
-    this.#pendingDeletions = new DeleteRecordsPurgatory({ ...platform, hosted: this.#hosted, isAlive });
-    this.#decompression = new ProduceDecompression(platform.meter, withoutDynamicConfigs(server));
+    this.#pendingDeletions = new DeleteRecordsPurgatory({ clock, timers, hosted: this.#hosted, isAlive });
+    this.#decompression = new ProduceDecompression(meter, withoutDynamicConfigs(server));
     this.#consumerFetches = {
       uncommitted: new Purgatory(platform, limits.parkedFetchMax),
       committed: new Purgatory(platform, limits.parkedFetchMax),
     };
     this.#followers = new FollowerSessions(new Purgatory(platform, limits.parkedFetchMax));
-    const diskSpace = {
-      ...platform,
-      reserveBytes: server.number('log.dir.reserve.bytes'),
-      onFull: () => this.#maintenance.expire(),
-    };
+    const reserveBytes = server.number('log.dir.reserve.bytes');
+    const diskSpace = { disk, timers, logger, reserveBytes, onFull: () => this.#maintenance.expire() };
     const directories = options.logDirectories.map((opened) => new BrokerDirectory(opened, diskSpace));
     this.directories = new BrokerDirectories(directories, options.unopenedDirectories);
     const together = <T>(work: () => T): T => this.#deferFetchCompletion(work);
     this.#appendContext = this.#createAppendContext(together);
-    const sender = { ...options, ...platform, nodeId: config.nodeId };
-    this.#sender = new AlterPartitionSender({ ...sender, together });
-    this.#assignmentsManager = options.reportsDirectories ? new AssignmentsManager(sender) : undefined;
-    this.#fetchers = createReplicaFetchers({ ...options, together, throttles: this.#throttles.follower });
+    const sender = { nodeId, principal, brokerEpoch, controllerChannel, timers, logger };
+    this.#sender = new AlterPartitionSender({ ...sender, tracer, together });
+    this.#assignmentsManager = options.isZookeeperMode ? undefined : new AssignmentsManager(sender);
+    const throttles = this.#throttles.follower;
+    this.#fetchers = createReplicaFetchers({ platform, config, connector, brokerEpoch, throttles, together });
     this.#assignment = this.#createAssignment();
-    this.#maintenance = new LogMaintenance({
-      ...platform,
-      hosted: this.#hosted,
-      directories: this.directories,
-      highWatermarkCheckpointMs: server.number('replica.high.watermark.checkpoint.interval.ms'),
-      retentionCheckMs: server.number('log.retention.check.interval.ms'),
-      inSyncCheckMs: Math.max(1, server.number('replica.lag.time.max.ms') / 2),
-    });
+    this.#maintenance = this.#createMaintenance();
     const inForce = (): EffectiveServerConfig => layeredServerConfig(serverConfigLayers(image(), config));
     this.#cleaner = new LogCleaner({
-      ...platform,
+      clock,
+      timers,
+      random,
+      compressor,
+      logger,
       hosted: this.#hosted,
       server: inForce,
       isMoving: (partition) => this.#moves.isMoving(partition),
       onCompacted: (partition) => this.#fetchers.positionChanged(partition),
     });
     this.#moves = new ReplicaMoves({
-      ...platform,
+      clock,
+      timers,
+      logger,
       hosted: this.#hosted,
       bytesPerSecondMax: () => inForce().number('replica.alter.log.dirs.io.max.bytes.per.second') ?? Infinity,
       isCompacting: (partition) => this.#cleaner.isCompacting(partition),
@@ -241,7 +233,7 @@ export class BrokerReplicas implements ReplicaManager {
       if (isReconfigured) throttles.configure(layeredServerConfig(serverConfigLayers(image, config)));
       throttles.apply(image);
     }
-    if (isReconfigured || delta.hasChanged('features')) this.#cordon(image);
+    if (isReconfigured) this.#cordon(image);
     if (isReconfigured) this.#decompression.configure(layeredServerConfig(serverConfigLayers(image, config)));
     yield* this.#assignment.apply(delta, image);
     this.#pendingDeletions.changed('metadata');
@@ -250,9 +242,9 @@ export class BrokerReplicas implements ReplicaManager {
   }
 
   #cordon(image: MetadataImage): void {
-    const { config, platform } = this.options;
+    const { config, platform, isZookeeperMode } = this.options;
     const entries = layeredServerConfig(serverConfigLayers(image, config)).list('cordoned.log.dirs');
-    if (entries.length > 0 && image.featureLevel(METADATA_VERSION_FEATURE) === 0) {
+    if (entries.length > 0 && isZookeeperMode) {
       return platform.logger.warn('cordoned.log.dirs has no effect in ZooKeeper mode');
     }
     const unknown = this.directories.cordon(entries);
@@ -329,11 +321,30 @@ export class BrokerReplicas implements ReplicaManager {
     );
   }
 
+  #createMaintenance(): LogMaintenance {
+    const { clock, timers, logger } = this.options.platform;
+    const { server } = this.options.config;
+    return new LogMaintenance({
+      clock,
+      timers,
+      logger,
+      hosted: this.#hosted,
+      directories: this.directories,
+      highWatermarkCheckpointMs: server.number('replica.high.watermark.checkpoint.interval.ms'),
+      retentionCheckMs: server.number('log.retention.check.interval.ms'),
+      inSyncCheckMs: Math.max(1, server.number('replica.lag.time.max.ms') / 2),
+    });
+  }
+
   #createAppendContext(together: AppendContext['together']): AppendContext {
-    const { config, image } = this.options;
+    const { platform, config, image } = this.options;
+    const { clock, timers, compressor, tracer, meter } = platform;
     const schemasTopic = config.server.string('schema.registry.topic');
     return {
-      ...this.options.platform,
+      clock,
+      timers,
+      compressor,
+      tracer,
       hosted: this.#hosted,
       order: new AppendOrder(),
       pendingAcks: this.#pendingAcks,
@@ -342,7 +353,7 @@ export class BrokerReplicas implements ReplicaManager {
       tracedAppends: this.#tracedAppends,
       decompression: this.#decompression,
       subjectIds: this.options.subjectIds,
-      schemaValidator: new SchemaValidator(this.options.platform.meter),
+      schemaValidator: new SchemaValidator(meter),
       verifyWithCoordinator: this.options.verifyWithCoordinator,
       reservationError: (topic) => (topic === schemasTopic ? reservedTopicError(image(), topic) : undefined),
       together,
@@ -352,7 +363,9 @@ export class BrokerReplicas implements ReplicaManager {
   #serveFollowers(together: (work: () => void) => void): void {
     const { platform, config, image, serviceHost } = this.options;
     serveReplicas(serviceHost, {
-      ...platform,
+      clock: platform.clock,
+      logger: platform.logger,
+      tracer: platform.tracer,
       clusterId: config.clusterId,
       hosted: this.#hosted,
       followers: this.#followers,
@@ -405,7 +418,7 @@ export class BrokerReplicas implements ReplicaManager {
         machineOf: (brokerId) => machineLookup(image())(brokerId),
         allowsFastFencing: this.options.allowsFastFencing,
         // A controller in ZooKeeper mode sends neither its producer id blocks nor past deletions to the brokers.
-        producerIds: () => (this.options.reportsDirectories ? image() : undefined),
+        producerIds: () => (this.options.isZookeeperMode ? undefined : image()),
         remoteLogs: this.options.remoteLogs,
         remoteReader: this.options.remoteReads?.reader,
         clock,
@@ -414,14 +427,14 @@ export class BrokerReplicas implements ReplicaManager {
         eventsOf: (partition) => this.#eventsOf(partition),
       },
       logger,
-      onRemoved: (partition) => this.options.observer.removed(partition),
+      onRemoved: (partition) => this.options.observer().removed(partition),
       onDirectoryFailed,
     });
   }
 
   #eventsOf(partition: Partition): PartitionEvents {
-    const { observer, platform } = this.options;
-    const { logger } = platform;
+    const observer = this.options.observer();
+    const { logger } = this.options.platform;
     return {
       onAppended: (bytes) => this.#followers.grew(partition, bytes),
       onReadable: (isolation, bytes) => this.#consumerFetches[isolation].grew(partition, bytes),

@@ -1,3 +1,4 @@
+export type { BrokerModule } from './broker-module';
 export { BrokerReplicas } from './broker-replicas';
 export type { FetchEntry, FetchOutcome, FetchRequest } from './fetch/fetch-request';
 export type { RemoteReads } from './tiering/remote-reads';

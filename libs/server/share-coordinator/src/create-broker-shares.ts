@@ -1,7 +1,6 @@
 import { BrokerPeers } from '@milena/broker-lifecycle';
 import { GroupConfigs } from '@milena/coordinator-runtime';
-import type { MetadataDelta } from '@milena/metadata';
-import { observers, type PartitionObserver, type BrokerReplicas } from '@milena/replica-manager';
+import { observers, type BrokerModule, type BrokerReplicas } from '@milena/replica-manager';
 import type { ShareGroupCoordinator } from './share-group-coordinator';
 import type { BrokerShares } from './broker-shares';
 import { ShareStates, type ShareStatesOptions } from './share-states';
@@ -20,20 +19,8 @@ export interface BrokerSharesOptions extends Omit<ShareStatesOptions, 'replicas'
   readonly replicas: () => Pick<BrokerReplicas, 'append' | 'appendForBroker' | 'listOffsets'>;
 }
 
-/**
- * A broker's share group services: the interface for API handlers, plus the lifecycle methods that the broker calls.
- */
-export interface HostedShares extends BrokerShares {
-  readonly observer: PartitionObserver;
-  start(): void;
-  /** Applies a metadata delta, after the replicas have applied it. */
-  apply(delta: MetadataDelta): void;
-  /** Stops the services. Call after the replicas have stopped. */
-  stop(): Promise<void>;
-}
-
 /** Creates the share group services of a broker. */
-export function createBrokerShares(options: BrokerSharesOptions): HostedShares {
+export function createBrokerShares(options: BrokerSharesOptions): BrokerShares & BrokerModule {
   const { platform, config, image, groups } = options;
   const states = new ShareStates(options);
   const peers = new BrokerPeers(options, 'share groups');
@@ -61,9 +48,10 @@ export function createBrokerShares(options: BrokerSharesOptions): HostedShares {
     members,
     states,
     observer: observers([states.observer, partitions]),
+    closesAfterReplicas: true,
     start: () => states.start(),
     apply: (delta) => states.apply(delta),
-    stop() {
+    close() {
       peers.close();
       return states.stop();
     },

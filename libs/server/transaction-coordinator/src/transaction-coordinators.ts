@@ -18,7 +18,7 @@ import {
   type Result,
 } from '@milena/model';
 import { sleep, type Connector, type Timer } from '@milena/platform';
-import type { PartitionObserver, BrokerReplicas } from '@milena/replica-manager';
+import type { BrokerModule, BrokerReplicas, PartitionObserver } from '@milena/replica-manager';
 import {
   addPartitions,
   decodeTransactionRecord,
@@ -71,7 +71,8 @@ export interface TransactionCoordinatorsOptions extends CoordinatorTopicOptions 
  * COORDINATOR_LOAD_IN_PROGRESS. A response that reflects a change is sent only after the change is committed with
  * acks=all.
  */
-export class TransactionCoordinators {
+export class TransactionCoordinators implements BrokerModule {
+  readonly closesAfterReplicas = true;
   readonly #topic: CoordinatorTopic;
   readonly #partitions: CoordinatorPartitions<TransactionsImage, ActiveTransactions>;
   readonly #peers: BrokerPeers;
@@ -152,13 +153,13 @@ export class TransactionCoordinators {
     });
   }
 
-  /** Called once all of this broker's replicas have been added. Deletes the stored state of other partitions. */
-  replicasKnown(): void {
+  /** After the first metadata, deletes the stored state of the partitions that have no replica on this broker. */
+  apply(): void {
     this.#partitions.deleteStrayState();
   }
 
-  /** Stops the coordinators. Call after the replicas have stopped; resolves when the store is closed. */
-  async stop(): Promise<void> {
+  /** Stops the coordinators. Resolves when the store is closed. */
+  async close(): Promise<void> {
     this.#isStopped = true;
     for (const cleanup of this.#cleanups) cleanup.cancel();
     this.#peers.close();

@@ -277,3 +277,12 @@ describe('brokers in ZooKeeper mode', () => {
     await fixture.until('new lives', () => ALL.every(isBack));
   });
 });
+
+it('ignores cordoned.log.dirs in ZooKeeper mode, with a warning', async () => {
+  const fixture = await ZookeeperModeFixture.started();
+  fixture.keys = { 'cordoned.log.dirs': '/data' };
+  await fixture.start(1);
+  const { server, logger } = fixture.broker(1);
+  expect(server.context.logDirectories.describe().filter(({ isCordoned }) => isCordoned)).toEqual([]);
+  expect(logger.lines.map(({ message }) => message)).toContain('cordoned.log.dirs has no effect in ZooKeeper mode');
+});

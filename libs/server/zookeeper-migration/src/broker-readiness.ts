@@ -1,5 +1,6 @@
 import { brokerAdminRpcs, type ZkBrokerAnnouncement } from '@milena/cluster-protocol';
 import type { RegisterBrokerRecord } from '@milena/metadata';
+import { LruCache } from '@milena/model';
 import { callAndClose } from '@milena/platform';
 import type { MigrationFacts } from '@milena/zookeeper-controller';
 import type { MigrationDriverOptions } from './migration-driver-options';
@@ -13,7 +14,9 @@ const PROBE_TIMEOUT_MS = 2_000;
 /** Finds out which brokers in ZooKeeper mode can reach this controller, and which of them this controller can reach. */
 export class BrokerReadiness {
   /** The latest announcement of each broker, oldest first. */
-  readonly #announcements = new Map<number, { readonly brokerEpoch: number; readonly receivedMs: number }>();
+  readonly #announcements = new LruCache<number, { readonly brokerEpoch: number; readonly receivedMs: number }>(
+    ANNOUNCEMENTS_MAX,
+  );
 
   constructor(private readonly options: MigrationDriverOptions) {}
 
@@ -21,10 +24,7 @@ export class BrokerReadiness {
   announce(announcement: ZkBrokerAnnouncement): boolean {
     const { brokerId, brokerEpoch } = announcement;
     const isNew = !this.#isAnnounced(announcement);
-    this.#announcements.delete(brokerId);
     this.#announcements.set(brokerId, { brokerEpoch, receivedMs: this.options.platform.clock.monotonicMs() });
-    const [oldest] = this.#announcements.keys();
-    if (oldest !== undefined && this.#announcements.size > ANNOUNCEMENTS_MAX) this.#announcements.delete(oldest);
     return isNew;
   }
 
@@ -39,7 +39,7 @@ export class BrokerReadiness {
   }
 
   #isAnnounced({ brokerId, brokerEpoch }: Pick<RegisterBrokerRecord, 'brokerId' | 'brokerEpoch'>): boolean {
-    const latest = this.#announcements.get(brokerId);
+    const latest = this.#announcements.peek(brokerId);
     if (latest === undefined || latest.brokerEpoch !== brokerEpoch) return false;
     return this.options.platform.clock.monotonicMs() - latest.receivedMs <= ANNOUNCEMENT_MS;
   }

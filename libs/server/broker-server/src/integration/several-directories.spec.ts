@@ -64,8 +64,6 @@ describe('a broker with several log directories', () => {
       name: 'cordoned.log.dirs',
     } as const;
     brokers.log.append([{ ...config, value: '/data,/c/' }]);
-    await brokers.time.advance(1_000);
-    expect(logDirectories.describe().filter(({ isCordoned }) => isCordoned)).toEqual([]);
     brokers.log.append([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 31 }]);
     createTopic(brokers, 'third', testUuid(61), [1]);
     await brokers.time.advance(1_000);

@@ -10,7 +10,7 @@ function createScrubbingServer(options: FixtureServerOptions): ReplicaServer & {
   const server = new ReplicaServer(options, () => ({
     apply: (delta, image) => scrubber.apply(delta, image),
     readFailed: (partition, at) => scrubber.readFailed(partition, at),
-    stop: () => scrubber.close(),
+    close: () => scrubber.close(),
   }));
   const { principal, image, brokerEpoch } = server;
   const scrubber: LogScrubber = new LogScrubber({

@@ -27,7 +27,7 @@ export interface HostedLib {
   start?(): void;
   apply?(delta: MetadataDelta, image: MetadataImage): void;
   readFailed?(partition: Partition, at: Offset): void;
-  stop?(): Promise<void>;
+  close?(): Promise<void>;
 }
 
 /**
@@ -70,8 +70,8 @@ export class ReplicaServer {
       brokerEpoch: this.brokerEpoch,
       allowsFastFencing: () => this.#lifecycle.allowsFastFencing,
       onUnreplicatedWrite: () => this.#lifecycle.unreplicatedWrite(),
-      reportsDirectories: true,
-      observer: this.#hosted.observer ?? observers([]),
+      isZookeeperMode: false,
+      observer: () => this.#hosted.observer ?? observers([]),
       remoteLogs: this.#hosted.remoteLogs,
       remoteReads: this.#hosted.remoteReads,
       onCorruption: (partition, at) => this.#hosted.readFailed?.(partition, at),
@@ -156,7 +156,7 @@ export class ReplicaServer {
     this.#follower.close();
     await isGone;
     await this.#replicas.stop();
-    await this.#hosted.stop?.();
+    await this.#hosted.close?.();
     await Promise.all(this.#replicas.directories.all.map(({ logs }) => logs.close(brokerEpoch)));
   }
 

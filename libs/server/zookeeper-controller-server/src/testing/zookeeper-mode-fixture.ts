@@ -65,6 +65,8 @@ export class ZookeeperModeFixture {
   readonly fatal: Error[] = [];
   /** If set, brokers start with `zookeeper.metadata.migration.enable` and these controllers. */
   quorum: readonly Endpoint[] | undefined;
+  /** Further static configs of the brokers that start from now on. */
+  keys: Readonly<Record<string, string>> = {};
   #incarnations = 0;
 
   private constructor(
@@ -135,7 +137,7 @@ export class ZookeeperModeFixture {
     if (!opened.ok) throw new Error(opened.error.message);
     const serviceHost = process.server(PEER_PORT);
     const zookeeper = new ShimConnector([this.shim]);
-    const server = configOf(id);
+    const server = configOf({ ...this.keys, 'node.id': `${id}` });
     const listeners = [
       { name: 'PLAINTEXT', host, port: 9092, securityProtocol: 'PLAINTEXT' as const },
       { name: 'INTERNAL', host, port: PEER_PORT, securityProtocol: 'PLAINTEXT' as const },
@@ -294,8 +296,8 @@ function sessionAt(shim: ShimFixture, chroot: string): NodeSession {
   });
 }
 
-function configOf(nodeId: number): ServerConfig {
-  const entries = { 'node.id': `${nodeId}`, 'process.roles': 'broker', 'controller.listener.names': 'CONTROLLER' };
+function configOf(keys: Readonly<Record<string, string>>): ServerConfig {
+  const entries = { ...keys, 'process.roles': 'broker', 'controller.listener.names': 'CONTROLLER' };
   const origin = { source: 'file', place: 'spec' } as const;
   const resolved = resolveServerConfig(Object.entries(entries).map(([key, text]) => ({ key, text, origin })));
   if (!resolved.ok) throw new Error(JSON.stringify(resolved.problems));
