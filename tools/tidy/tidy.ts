@@ -177,7 +177,8 @@ function checkDirectoryCycles(sourceRoot: string) {
     const others = targets.map((target) => dirname(target)).filter((other) => other !== directory);
     edges.set(directory, [...(edges.get(directory) ?? []), ...others]);
   }
-  for (const cycle of findCycles(edges)) report(cycle[0] ?? '', `is part of a cycle of directories: ${cycle.join(' ')}`);
+  for (const cycle of findCycles(edges))
+    report(cycle[0] ?? '', `is part of a cycle of directories: ${cycle.join(' ')}`);
 }
 
 /** Follows re-exports to the declarations that a file exports. `names` limits the result; without it, all are returned. */

@@ -110,9 +110,11 @@ export const BROKER_BUGS: PatchedBug[] = [
     profile: 'cluster',
     patches: [
       {
-        file: 'partition.ts',
-        find: 'return events.onRoleChanged();',
-        insert: "if (this.role === 'follower' && !this.asFollower.truncateTo(this.highWatermark).ok) return;",
+        file: 'replica-role.ts',
+        after: 'isNewEpoch ?',
+        find: 'follow',
+        replace: `(deposed: ReplicaState) =>
+          stepDown(deposed, (follower) => onDisk(follower, { kind: 'truncate', offset: facts.highWatermark }, follow))`,
       },
     ],
   },

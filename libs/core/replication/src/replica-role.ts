@@ -82,7 +82,8 @@ export function initialReplicaState(nodeId: number): ReplicaState {
 export function nextReplicaState(state: ReplicaState, event: ReplicaEvent, facts: ReplicaFacts): ReplicaTransition {
   if (state.role === 'offline') return settle(state);
   const next = handle(state, event, facts);
-  const [from, to] = [state.role, next.state.role];
+  const from = state.role;
+  const to = next.state.role;
   invariant(from === to || NEXT_ROLES[from].includes(to), 'illegal change of a replica role', { from, to });
   return next;
 }

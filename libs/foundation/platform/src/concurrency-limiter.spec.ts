@@ -45,7 +45,8 @@ describe('ConcurrencyLimiter', () => {
       await task('backlog')();
       limiter.schedule(backlog);
     };
-    const [twice, cancelled] = [task('twice'), task('cancelled')];
+    const twice = task('twice');
+    const cancelled = task('cancelled');
     for (const each of [backlog, task('a'), twice, cancelled, task('b'), twice]) limiter.schedule(each);
     limiter.cancel(cancelled);
     expect(began).toEqual([]);

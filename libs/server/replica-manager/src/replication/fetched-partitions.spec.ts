@@ -15,7 +15,7 @@ const RECORD = { records: Buffer.alloc(1) };
 function followerOf(partition: number): Partition {
   const log = { logStartOffset: 0, logEndOffset: 0, latestEpoch: 0 };
   const asFollower = { append: ({ length }: Buffer) => success((log.logEndOffset += length)) };
-  const standing = { role: { kind: 'follower' }, leader: { leaderEpoch: 0 }, tiering: { delaysFetch: () => false } };
+  const standing = { role: 'follower', leader: { leaderEpoch: 0 }, tiering: { delaysFetch: () => false } };
   return { topicId: 't', topicPartition: { partition }, log, asFollower, ...standing } as unknown as Partition;
 }
 
