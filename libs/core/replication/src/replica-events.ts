@@ -13,8 +13,8 @@ export type ReplicaEvent =
   | { readonly kind: 'topic-changed'; readonly leaderEpoch: number }
   /** The log of a `restarting` replica continues the remote log. `markers` end the transactions whose markers it has lost. */
   | { readonly kind: 'recovered'; readonly markers: readonly Buffer[] }
-  /** The pending disk operation has ended. If it has broken the log, `log-failed` comes first. */
-  | { readonly kind: 'operation-ended'; readonly error: Error | undefined }
+  /** The pending disk operation has ended. If it has failed for another reason than a full disk, `log-failed` comes first. */
+  | { readonly kind: 'operation-ended'; readonly isOk: boolean }
   /** A write or an fsync has failed, for another reason than a full disk. */
   | { readonly kind: 'log-failed'; readonly error: unknown }
   | { readonly kind: 'directory-failed' }

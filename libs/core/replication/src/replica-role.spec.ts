@@ -104,11 +104,11 @@ function check(setting: Setting, cause: Cause, failAt: number, how: DiskFault['h
   replica.fault = { how, hits: ({ kind }) => operations.push(kind) === failAt };
   const lines = replica.send(event);
   const failed = operations[failAt - 1];
-  const isRepeatable = how === 'full' && (failed === 'apply-remote-log' || failed === 'append-markers');
+  const givesUp = failed !== undefined && failed !== 'apply-remote-log' && failed !== 'append-markers';
   const failsDirectory =
-    setting.role === 'offline' || event.kind === 'log-failed' || (failed !== undefined && !isRepeatable);
+    setting.role === 'offline' || event.kind === 'log-failed' || (failed !== undefined && how === 'broken');
   const isOffline = failsDirectory || event.kind === 'directory-failed';
-  const role = isOffline ? 'offline' : event.kind === 'closed' ? 'follower' : wantedRole(replica);
+  const role = isOffline ? 'offline' : event.kind === 'closed' || givesUp ? 'follower' : wantedRole(replica);
   const { state, leadsIn, announced, hasFailedDirectory } = replica;
   const { leaderEpoch } = state.leader;
   expect({ lines, role: state.role, pending: state.pending, leadsIn, announced, hasFailedDirectory }).toEqual({
@@ -162,12 +162,12 @@ describe('the role of a replica', () => {
 
     it('ignores the result once it is closed', () => {
       const closed = nextReplicaState(state, { kind: 'closed', error: 'NOT_LEADER_OR_FOLLOWER' }, facts).state;
-      const ended = nextReplicaState(closed, { kind: 'operation-ended', error: undefined }, facts);
+      const ended = nextReplicaState(closed, { kind: 'operation-ended', isOk: true }, facts);
       expect(ended).toEqual({ state: closed, effects: [] });
     });
 
     it('trips an invariant if the result would change the role illegally', () => {
-      const ended = { kind: 'operation-ended', error: undefined } as const;
+      const ended = { kind: 'operation-ended', isOk: true } as const;
       const incomplete = { ...facts, hasMissingRecords: true };
       expect(() => nextReplicaState({ ...state, role: 'leader' }, ended, incomplete)).toThrow(/illegal change/);
     });

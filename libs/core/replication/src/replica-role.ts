@@ -6,14 +6,15 @@ import type { DiskOperation, ReplicaEffect, ReplicaEvent, ReplicaFacts } from '.
 
 /**
  * A broker's role for a partition of which it has a replica. The last three serve no request.
- * - `incomplete`: elected, but records are missing from the log. It waits until another replica is elected.
+ * - `incomplete`: elected, but records are missing from the log. It waits for another election, or for an unclean one.
  * - `restarting`: elected, but the log must first get the state at the end of the remote log from the object store.
  * - `offline`: the log or its log directory has failed.
  */
 export type ReplicaRole = 'leader' | 'follower' | 'incomplete' | 'restarting' | 'offline';
 
 /**
- * Every legal change of the role. An elected replica prepares its log as a follower, unless it leads already.
+ * Every legal change of the role. An elected replica prepares its log as a follower, unless it can lead on as it is.
+ * A change to `follower` is therefore often only a step towards another role.
  *
  * | from       | to         | when                                                                                |
  * |------------|------------|-------------------------------------------------------------------------------------|
@@ -43,7 +44,7 @@ export interface ReplicaState {
   /** Undefined unless the partition is or was a mirror. */
   readonly mirror: MirrorPartition | undefined;
   /** What follows the disk operation in progress; undefined if there is none. */
-  readonly pending: { readonly onSuccess: Step; readonly onFailure: Step | undefined } | undefined;
+  readonly pending: { readonly onSuccess: Step; readonly onFailure: Step } | undefined;
 }
 
 /** The next state of a replica, and the effects that its owner must execute in order once it has stored that state. */
@@ -101,7 +102,7 @@ function handle(state: ReplicaState, event: ReplicaEvent, facts: ReplicaFacts): 
       invariant(state.role === 'restarting', 'only an elected replica may begin to lead', { role: state.role });
       return applyRemoteLog(state, (applied, later) => beginEpoch(applied, later, event.markers));
     case 'operation-ended':
-      return resume(state, facts, event.error);
+      return resume(state, facts, event.isOk);
     case 'log-failed':
       return goOffline(state, { kind: 'fail-directory', error: event.error });
     case 'directory-failed':
@@ -183,7 +184,8 @@ function skipMissedOffsets(state: ReplicaState, facts: ReplicaFacts): ReplicaTra
 
 /**
  * 4. As a follower, the replica may have been truncated, or may have caught up, since the remote log last changed. A
- * leader that is elected again skips this step, as after a reassignment. Its produce requests then keep waiting.
+ * leader that is elected again, as after a reassignment, skips this step if its log is up to date. Its produce requests
+ * then keep waiting.
  */
 function catchUpWithRemoteLog(state: ReplicaState, facts: ReplicaFacts): ReplicaTransition {
   // A leader that has missed the epochs of other leaders may also have missed their uploads.
@@ -227,8 +229,8 @@ function announceLeader(state: ReplicaState): ReplicaTransition {
 
 // Disk operations and their failures.
 
-/** Requests a disk operation. Without `onFailure`, the replica goes offline if the operation fails. */
-function onDisk(state: ReplicaState, operation: DiskOperation, onSuccess: Step, onFailure?: Step): ReplicaTransition {
+/** Requests a disk operation. `onFailure` follows if the disk is full; by default the replica then does not lead. */
+function onDisk(state: ReplicaState, operation: DiskOperation, onSuccess: Step, onFailure = follow): ReplicaTransition {
   invariant(state.pending === undefined, 'a replica has one disk operation at a time', { kind: operation.kind });
   return settle({ ...state, pending: { onSuccess, onFailure } }, { kind: 'run', operation });
 }
@@ -238,12 +240,11 @@ function applyRemoteLog(state: ReplicaState, next: Step): ReplicaTransition {
   return onDisk(state, { kind: 'apply-remote-log' }, next, next);
 }
 
-function resume({ pending, ...rest }: ReplicaState, facts: ReplicaFacts, error: Error | undefined): ReplicaTransition {
+function resume({ pending, ...rest }: ReplicaState, facts: ReplicaFacts, isOk: boolean): ReplicaTransition {
   const state = { ...rest, pending: undefined };
   // The replica was closed during the operation.
   if (pending === undefined) return settle(state);
-  if (error === undefined) return pending.onSuccess(state, facts);
-  return pending.onFailure?.(state, facts) ?? goOffline(state, { kind: 'fail-directory', error });
+  return isOk ? pending.onSuccess(state, facts) : pending.onFailure(state, facts);
 }
 
 function goOffline(state: ReplicaState, ...afterwards: readonly ReplicaEffect[]): ReplicaTransition {

@@ -89,7 +89,7 @@ export class ModelReplica {
       );
       for (const effect of effects) {
         const results = this.#execute(effect);
-        const hasFailed = results.some((result) => 'error' in result && result.error !== undefined);
+        const hasFailed = results.some((result) => result.kind === 'operation-ended' && !result.isOk);
         lines.push(`  ${describe(effect)}${hasFailed ? ': fails' : ''}`);
         queue.push(...results);
       }
@@ -138,11 +138,10 @@ export class ModelReplica {
   #run(operation: DiskOperation): readonly ReplicaEvent[] {
     if (this.fault?.hits(operation) !== true) {
       this.#apply(operation);
-      return [{ kind: 'operation-ended', error: undefined }];
+      return [{ kind: 'operation-ended', isOk: true }];
     }
-    const error = new Error(`the disk is ${this.fault.how}`);
-    const ended = { kind: 'operation-ended', error } as const;
-    return this.fault.how === 'broken' ? [{ kind: 'log-failed', error }, ended] : [ended];
+    const ended = { kind: 'operation-ended', isOk: false } as const;
+    return this.fault.how === 'broken' ? [{ kind: 'log-failed', error: new Error('EIO') }, ended] : [ended];
   }
 
   #apply(operation: DiskOperation): void {

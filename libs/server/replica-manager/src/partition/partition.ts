@@ -312,13 +312,8 @@ export class Partition {
         return this.tiering.close();
       case 'fail-directory':
         return events.onFailed(effect.error);
-      case 'run': {
-        const result = this.#run(effect.operation);
-        return this.#handle({
-          kind: 'operation-ended',
-          error: result.ok ? undefined : new Error(result.error.message),
-        });
-      }
+      case 'run':
+        return this.#handle({ kind: 'operation-ended', isOk: this.#run(effect.operation).ok });
     }
   }
 

@@ -180,11 +180,8 @@ export class PartitionTiering {
 
   /** Applies the remote log and the settings to the log. A replica that is neither tiered nor was does nothing. */
   apply(): void {
-    this.#applyToLog();
+    // First, because a log that stops being tiered reports nothing afterwards. The work begins only later.
     this.reportDue();
-  }
-
-  #applyToLog(): void {
     const { replica, remoteLog } = this;
     const { log, role } = replica;
     if (role === 'offline' || this.#isClosed) return;
