@@ -1,4 +1,4 @@
-import { failure, success, timestampMs, ZERO_OFFSET } from '@milena/model';
+import { timestampMs, ZERO_OFFSET } from '@milena/model';
 import { memoryCompressor } from '@milena/platform/testing';
 import { encodeBatch, type NewRecord } from '@milena/record-batch';
 import { deadLetterRecords, type DeadLetterSource } from './dead-letter-records';
@@ -20,9 +20,12 @@ async function firstLetter(records: readonly NewRecord[], read: (batch: Buffer) 
 }
 
 test.each([
-  ['a batch that is noise', (batch: Buffer) => success({ records: batch.fill(0xff) })],
-  ['records that are noise', (batch: Buffer) => success({ records: batch.fill(0xff, 61) })],
-  ['a failed download', () => failure('KAFKA_STORAGE_ERROR', 'the store is down')],
+  ['a batch that is noise', (batch: Buffer) => ({ kind: 'ready', records: batch.fill(0xff) })],
+  ['records that are noise', (batch: Buffer) => ({ kind: 'ready', records: batch.fill(0xff, 61) })],
+  [
+    'a failed download',
+    () => ({ kind: 'failed', error: { code: 'KAFKA_STORAGE_ERROR', message: 'the store is down' } }),
+  ],
 ])('the dead-letter record for %s has no key or value, which is reported', async (_what, read) => {
   const { letters, problems } = await firstLetter([{ value: Buffer.from('a') }], read);
   expect(letters).toMatchObject([{ key: null, value: null }]);
@@ -34,6 +37,6 @@ test.each([
   ['headers', [{ value: Buffer.from('a'), headers: [{ key: 'name', value: null }] }]],
   ['later records', [{ value: Buffer.from('a') }, { value: Buffer.from('b') }]],
 ])('a dead-letter record is copied without decoding the %s', async (_what, records) => {
-  const read = (batch: Buffer) => success({ records: batch.fill(0xff, batch.length - 6) });
+  const read = (batch: Buffer) => ({ kind: 'ready', records: batch.fill(0xff, batch.length - 6) });
   expect(await firstLetter(records, read)).toMatchObject({ letters: [{ value: Buffer.from('a') }], problems: [] });
 });
