@@ -155,18 +155,26 @@ async function deleteStrayDirectories({ cluster, history, print }: Run) {
     await cluster.operator.milena(['broker', 'delete-strays', `${id}`, '--all']);
 }
 
+/** Describes a disturbance within the last `LULL_MS`; undefined if there is none. */
+function recentDisturbance(history: History) {
+  const latest = DISTURBANCES.flatMap((type) => history.of(type).slice(-1));
+  const recent = latest.find(({ at }) => at > Date.now() - LULL_MS);
+  return recent && `the cluster is not quiet: ${recent.client}: ${recent.message}`;
+}
+
 async function runQuietPeriod(run: Run, seconds: number) {
   const { cluster, history, clients } = run;
   clients.setQuiet(true);
   await deleteStrayDirectories(run);
-  await waitFor(() => {
-    const recent = DISTURBANCES.flatMap((type) => history.of(type).slice(-1)).find(
-      ({ at }) => at > Date.now() - LULL_MS,
-    );
-    return recent === undefined ? undefined : `the cluster is not quiet: ${recent.client}: ${recent.message}`;
+  let before: string[] = [];
+  await waitFor(async () => {
+    if (recentDisturbance(history) !== undefined) return recentDisturbance(history);
+    before = await readCounters(cluster);
+    // A broker that is still busy with the last step misses its supervisor's scrape, and cluster health reports it late.
+    const busy = before.find((line) => /milena_supervised_broker_up\S* 0$/.test(line));
+    return busy === undefined ? recentDisturbance(history) : `the cluster is not quiet: ${busy}`;
   });
   await during(run, { type: 'quiet', title: `quiet for ${seconds} s`, mayLoseAcks1In: [] }, async () => {
-    const before = await readCounters(cluster);
     await sleepSeconds(seconds);
     for (const line of await readCounters(cluster))
       if (!before.includes(line)) history.report('change', 'metrics', `a counter has changed: ${line}`);
