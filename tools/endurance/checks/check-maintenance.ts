@@ -1,7 +1,7 @@
-// Retention, compaction and metadata snapshots have happened, so the other checks have seen their effects.
+// Compaction and metadata snapshots have happened, so the other checks have seen their effects.
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { COMPACTED_TOPIC, LARGE_TOPIC } from '../clients/workload.ts';
+import { COMPACTED_TOPIC } from '../clients/workload.ts';
 import type { History } from '../history.ts';
 
 /** In a shorter run, the logs may not have grown enough. */
@@ -16,8 +16,6 @@ export function checkMaintenance(controllers: { name: string; logDirectory: stri
   const hasSnapshot = ({ logDirectory }: { logDirectory: string }) =>
     readdirSync(join(logDirectory, '__cluster_metadata-0')).some((name) => SNAPSHOT_AFTER_BOOTSTRAP.test(name));
   const problems = [];
-  if (!history.of('log-start').some(({ topic, offset }) => topic === LARGE_TOPIC && offset > 0))
-    problems.push(`retention has deleted nothing in ${LARGE_TOPIC}`);
   if (history.of('read').filter(isCompacted).length >= acks.filter(isCompacted).length)
     problems.push(`compaction has removed nothing in ${COMPACTED_TOPIC}`);
   if (!controllers.some(hasSnapshot)) problems.push('no controller has written a metadata snapshot');

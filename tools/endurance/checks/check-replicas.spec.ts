@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { COMPACTED_TOPIC, ORDERS_TOPIC, TOPICS } from '../clients/workload.ts';
+import { COMPACTED_TOPIC, LARGE_TOPIC, ORDERS_TOPIC, TOPICS } from '../clients/workload.ts';
 import { checkReplicas } from './check-replicas.ts';
 
 /** An uncompressed batch of one record. Key and value have one character each; without a value it is a tombstone. */
@@ -50,6 +50,15 @@ it.each([
 
 it('fails a log that has lost its start without retention', () => {
   expect(findings(ORDERS_TOPIC, [second], [second])).toEqual([expect.stringContaining('starts at offset 1')]);
+});
+
+it.each([
+  [22, []],
+  [23, [expect.stringContaining('retention has left')]],
+])('compares a log of %i MiB with its retention', (mebibytes, expected) => {
+  const large = Buffer.alloc(mebibytes * 1024 * 1024);
+  large.writeInt32BE(large.length - 12, 8);
+  expect(findings(LARGE_TOPIC, [large], [large])).toEqual(expected);
 });
 
 it('compares compacted replicas by their live keys', () => {

@@ -1,7 +1,7 @@
 // The replicas of each partition end up identical. This reads the segment files, with none of Milena's code.
 import { join } from 'node:path';
 import { batchesIn, HEADER_BYTES, localStartOffset } from '../../conformance/harness/bit-rot/segment-bytes.ts';
-import { COMPACTED_TOPIC, TIERED_TOPICS, type Topics } from '../clients/workload.ts';
+import { COMPACTED_TOPIC, LARGE_TOPIC, TIERED_TOPICS, type Topics } from '../clients/workload.ts';
 
 type Batches = ReturnType<typeof batchesIn>;
 
@@ -74,6 +74,10 @@ function checkPartition({ topic, config, isTiered }: Topic, partition: string, b
   const wantedBytes = Number(config['retention.bytes'] ?? Infinity) / 2;
   if (topic !== COMPACTED_TOPIC && !isTiered && fromOffset > 0 && retainedBytes < wantedBytes)
     problems.push(`${partition} starts at offset ${fromOffset} and has only ${retainedBytes} bytes`);
+  // Retention deletes whole segments, and only at intervals.
+  const bytesMax = Number(config['retention.bytes']) + 3 * Number(config['segment.bytes']);
+  if (topic === LARGE_TOPIC && retainedBytes > bytesMax)
+    problems.push(`retention has left ${retainedBytes} bytes in ${partition}`);
   return problems.map((message) => ({ message }));
 }
 
