@@ -1,3 +1,4 @@
+export { BackgroundTask, type TaskPlatform } from './background-task';
 export { callIdInSeries, isCallId, parseCallId, type CallSequence } from './call-id';
 export type { Cipher } from './cipher';
 export type { Clock } from './clock';
