@@ -331,6 +331,14 @@ export class GroupCoordinators implements BrokerModule {
     return { groups: found.committed, position: found.committedUpTo?.nextOffset ?? 0 };
   }
 
+  /** Resolves when the writes in flight to a partition are committed, so that `committedGroups` shows them. */
+  async awaitWrites(partition: number): Promise<ErrorName> {
+    const found = this.#partitions.coordinator(partition);
+    return typeof found === 'string'
+      ? found
+      : (await found.fetchOffsets({ groupId: '', topics: [], requireStable: true })).error;
+  }
+
   /** Deletes groups. The results are in the order of `groupIds`. */
   deleteGroups(groupIds: readonly string[]): Promise<readonly DeletedGroup[]> {
     return Promise.all(

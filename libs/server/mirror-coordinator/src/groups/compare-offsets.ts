@@ -85,9 +85,8 @@ export async function compareOffsets(
 function toCompare({ partition, offset: sourceOffset, metadata }: SourceOffset, topic: LinkTopic | undefined) {
   if (topic === undefined || partition < 0) return [];
   const place = { topic, topicId: topic.id, topicVersion: topic.mirror.version, partition };
-  return [
-    { ...place, sourceOffset, metadata, hasChanged: false, isFirstSync: false, highWatermark: 0, logEndOffset: 0 },
-  ];
+  const unused = { hasChanged: false, isFirstSync: false, leaderEpoch: 0, highWatermark: 0, logEndOffset: 0 };
+  return [{ ...place, sourceOffset, metadata, ...unused }];
 }
 
 /** Whether an offset differs only because the next rounds have not run yet. */

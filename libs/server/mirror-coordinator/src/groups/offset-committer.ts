@@ -41,8 +41,7 @@ export class OffsetCommitter {
 
   async #commitGroup(request: Request, { groupId, offsets }: Plain<Rpc.MirrorGroupOffsets>): Promise<GroupOutcome> {
     const { groups, platform, config } = this.context;
-    // This waits for the writes in flight, which the committed state would not show.
-    const { error } = await groups.fetchOffsets({ groupId, topics: [], requireStable: true });
+    const error = await groups.awaitWrites(groups.partitionFor(groupId));
     if (error !== 'NONE') return rejected(error);
     // Nothing is awaited from here to the commit.
     const committed = groups.committedGroups(groups.partitionFor(groupId));
@@ -70,6 +69,8 @@ export class OffsetCommitter {
       }
       const hasChanged = source.hasChanged || (source.isFirstSync && !hasMoved);
       const epoch = truncationEpoch(this.context.image(), source.topicId, source.partition);
+      // The commit would count as made after the truncation, so nothing would move it back.
+      if (epoch !== undefined && source.leaderEpoch < epoch) return rejected('FENCED_LEADER_EPOCH');
       const times = { endsReadAtMs: request.endsReadAtMs, refreshBeforeMs };
       const wanted = offsetToCommit({ ...source, hasChanged, truncationEpoch: epoch }, local, times);
       if (wanted !== undefined) commits.push({ topic, partition: source.partition, ...wanted });

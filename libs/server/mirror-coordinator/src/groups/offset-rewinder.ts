@@ -1,9 +1,9 @@
-import type { GroupImage } from '@milena/group-metadata';
+import type { CommittedOffset, GroupImage, GroupsImage } from '@milena/group-metadata';
 import { byTopic } from '@milena/kafka-client';
 import { OFFSETS_TOPIC, type MetadataDelta, type MetadataImage } from '@milena/metadata';
 import { predatesTruncation, truncatedOffsets, type TruncatedOffsets } from '@milena/mirror';
 import { errorInfo, type Uuid } from '@milena/model';
-import { sleep, TimeSlicer } from '@milena/platform';
+import { BackgroundTask, TimeSlicer } from '@milena/platform';
 import type { CoordinatorContext } from '../coordinator-context';
 
 const RETRY_MS = 100;
@@ -18,10 +18,11 @@ export class OffsetRewinder {
   /** The partitions of `__consumer_offsets` whose groups must be checked, if this broker leads them. */
   readonly #due = new Set<number>();
   #hasImage = false;
-  #isRunning = false;
-  #isClosed = false;
+  readonly #task: BackgroundTask;
 
-  constructor(private readonly context: CoordinatorContext) {}
+  constructor(private readonly context: CoordinatorContext) {
+    this.#task = new BackgroundTask(context.platform, { name: 'mirror-offset-rewind', run: () => this.#run() });
+  }
 
   apply(delta: MetadataDelta, image: MetadataImage): void {
     const changedIds = this.#hasImage ? delta.changedMirrorTopics : image.mirrorTopics.keys();
@@ -39,60 +40,72 @@ export class OffsetRewinder {
     if (hasChanged) for (let index = 0; index < partitionCount; index++) this.#due.add(index);
     // The previous coordinator of a group may have failed before it was done.
     for (const index of delta.changedTopics.get(id) ?? []) this.#due.add(index);
-    if (this.#due.size > 0 && !this.#isRunning) void this.#run();
+    if (this.#due.size > 0) this.#task.trigger();
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.#task.close();
   }
 
   async #run(): Promise<void> {
-    this.#isRunning = true;
-    // The broker is still applying the metadata.
-    for (let delayMs = 0; this.#due.size > 0 && !this.#isClosed; delayMs = RETRY_MS) {
-      await sleep(this.context.platform.timers, delayMs);
-      for (const index of [...this.#due]) {
-        this.#due.delete(index);
-        const leader = this.context.image().topicByName(OFFSETS_TOPIC)?.partition(index)?.leader;
-        if (leader === this.context.config.nodeId && !(await this.#rewindPartition(index))) this.#due.add(index);
-      }
+    for (const index of [...this.#due]) {
+      this.#due.delete(index);
+      const leader = this.context.image().topicByName(OFFSETS_TOPIC)?.partition(index)?.leader;
+      if (leader === this.context.config.nodeId && !(await this.#rewindPartition(index))) this.#due.add(index);
     }
-    this.#isRunning = false;
+    if (this.#due.size > 0) this.#task.trigger(RETRY_MS);
   }
 
   /** Rewinds the groups of a partition of `__consumer_offsets`. Resolves to false if that must be repeated. */
   async #rewindPartition(index: number): Promise<boolean> {
-    const committed = this.context.groups.committedGroups(index);
+    const committed = await this.#committedGroups(index);
     if (committed === undefined) return false;
     const slicer = new TimeSlicer(this.context.platform);
     const rewinds: Promise<boolean>[] = [];
-    for (const [groupId, group] of committed.groups.entries()) {
+    let awaitsTransaction = false;
+    for (const [groupId, group] of committed.entries()) {
       if (slicer.isDue()) await slicer.pause();
       if (this.#voidOffsets(group).length > 0) rewinds.push(this.#rewindGroup(groupId, index));
+      awaitsTransaction ||= this.#hasVoidPendingOffset(group);
     }
-    return (await Promise.all(rewinds)).every(Boolean);
+    return (await Promise.all(rewinds)).every(Boolean) && !awaitsTransaction;
   }
 
   async #rewindGroup(groupId: string, index: number): Promise<boolean> {
-    const { groups } = this.context;
-    // This waits for the writes in flight, which the committed state would not show.
-    const { error } = await groups.fetchOffsets({ groupId, topics: [], requireStable: true });
-    const committed = groups.committedGroups(index);
-    if (error !== 'NONE' || committed === undefined) return false;
-    const offsets = this.#voidOffsets(committed.groups.group(groupId));
+    const committed = await this.#committedGroups(index);
+    if (committed === undefined) return false;
+    const offsets = this.#voidOffsets(committed.group(groupId));
     if (offsets.length === 0) return true;
     const topics = byTopic(offsets, ({ partition, endOffset }) => ({ partition, offset: endOffset, metadata: '' }));
     const commits = topics.map(({ name, partitions }) => ({ topic: name, partitions }));
-    return !errorInfo(await groups.commitWithoutMember(groupId, commits)).retriable;
+    return !errorInfo(await this.context.groups.commitWithoutMember(groupId, commits)).retriable;
+  }
+
+  async #committedGroups(index: number): Promise<GroupsImage | undefined> {
+    const { groups } = this.context;
+    return (await groups.awaitWrites(index)) === 'NONE' ? groups.committedGroups(index)?.groups : undefined;
   }
 
   #voidOffsets(group: GroupImage | undefined): readonly TruncatedOffsets[] {
-    const image = this.context.image();
     return [...(group?.offsets ?? [])].flatMap(([topic, offsets]) =>
-      (this.#truncated.get(image.topicByName(topic)?.id ?? '') ?? []).filter(({ partition, endOffset, epoch }) => {
-        const local = offsets.get(partition);
-        return local !== undefined && local.offset > endOffset && predatesTruncation(local, epoch);
-      }),
+      this.#truncatedIn(topic).filter((truncated) => isVoid(offsets.get(truncated.partition), truncated)),
     );
   }
+
+  /** Such an offset cannot be overwritten yet: if its transaction aborts, the group is not that far. */
+  #hasVoidPendingOffset({ pending }: GroupImage): boolean {
+    return pending.some((offsets) =>
+      offsets.some(({ topic, partition, value }) =>
+        this.#truncatedIn(topic).some((truncated) => truncated.partition === partition && isVoid(value, truncated)),
+      ),
+    );
+  }
+
+  #truncatedIn(topic: string): readonly TruncatedOffsets[] {
+    return this.#truncated.get(this.context.image().topicByName(topic)?.id ?? '') ?? [];
+  }
+}
+
+function isVoid(committed: CommittedOffset | undefined, { endOffset, epoch }: TruncatedOffsets): boolean {
+  return committed !== undefined && committed.offset > endOffset && predatesTruncation(committed, epoch);
 }

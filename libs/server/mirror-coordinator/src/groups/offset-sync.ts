@@ -98,10 +98,10 @@ export class OffsetSync {
         }
         const synced = this.synced(groupId, place)?.sourceOffset;
         const change = { isFirstSync: synced === undefined, hasChanged: (synced ?? sourceOffset) !== sourceOffset };
-        const { highWatermark, logEndOffset, logStartOffset, sourceStartOffset } = status;
+        const { leaderEpoch, highWatermark, logEndOffset, logStartOffset, sourceStartOffset } = status;
         if (hasStartTime && sourceStartOffset >= 0 && Math.max(sourceOffset, sourceStartOffset) < logStartOffset)
           skippedIn.push(topic.id);
-        offsets.push({ ...place, sourceOffset, metadata, ...change, highWatermark, logEndOffset });
+        offsets.push({ ...place, sourceOffset, metadata, ...change, leaderEpoch, highWatermark, logEndOffset });
       }
       if (skippedIn.length > 0) {
         const message = `Group '${groupId}' has not consumed records that --since has skipped, in ${skippedIn.length} of its partitions.`;

@@ -1,7 +1,8 @@
 import { listGroups, offsetFetch } from '@milena/kafka-protocol';
 import { linkCoordinator } from '@milena/mirror';
-import { errorCode, offset } from '@milena/model';
+import { errorCode, offset, producerId } from '@milena/model';
 import { statusOf, type Channel } from '@milena/platform';
+import { TOPIC } from '@milena/replica-manager/testing';
 import { CoordinatedLink } from '../../testing/coordinated-link';
 import { LINK } from '../../testing/mirror-fixture';
 
@@ -10,6 +11,22 @@ async function compare(fixture: CoordinatedLink) {
   const compared = await fixture.time.resolve(fixture.coordinator.compareOffsets(request));
   return compared.ok ? compared.value : compared.error;
 }
+
+/** Sends an offset of group `g` as the coordinator of the link does. */
+async function sendOffset(fixture: CoordinatedLink, sequence: number, fields: object) {
+  const { topicId, version: topicVersion } = fixture.mirror()!;
+  const located = await (await fixture.groupsOf(fixture, 'g')).locate('g');
+  const { mirrorCoordinator } = fixture.broker(located.ok ? located.value.nodeId : -1).server;
+  const source = { sourceOffset: 1, metadata: '', hasChanged: true, isFirstSync: false };
+  const ends = { leaderEpoch: 0, highWatermark: 5, logEndOffset: 5 };
+  const offsets = [{ topicId, topicVersion, partition: 0, ...source, ...ends, ...fields }];
+  const header = { linkId: LINK.id, metadataOffset: fixture.log.image.provenance.offset, sequence, endsReadAtMs: 0 };
+  return fixture.time.resolve(
+    mirrorCoordinator.commitOffsets({ ...header, validateOnly: false, groups: [{ groupId: 'g', offsets }] }),
+  );
+}
+
+const TRUNCATE = { action: 'resume', truncates: true, acceptsMissedTombstones: false } as const;
 
 /** Mirrors offsets 1 and 5 of two groups. The source then hangs, and the mirror is stopped to be truncated to 3. */
 async function stoppedAtTruncation(controllerClockOffsetMs: number) {
@@ -35,14 +52,14 @@ describe.each([0, -600_000, 600_000])(
   (clockOffsetMs) => {
     it('moves back without the source', async () => {
       const fixture = await stoppedAtTruncation(clockOffsetMs);
-      fixture.change({ action: 'resume', truncates: true, acceptsMissedTombstones: false });
+      fixture.change(TRUNCATE);
       await fixture.time.advance(200);
       expect([await fixture.committed('g'), await fixture.committed('behind')]).toEqual(['3', '1']);
     });
 
     it('moves back at a failover if it arrived late, and a later commit stays', async () => {
       const fixture = await stoppedAtTruncation(clockOffsetMs);
-      fixture.change({ action: 'resume', truncates: true, acceptsMissedTombstones: false });
+      fixture.change(TRUNCATE);
       await fixture.time.advance(200);
       await fixture.commit(fixture, 'g', 5);
       await fixture.time.advance(10);
@@ -56,13 +73,53 @@ describe.each([0, -600_000, 600_000])(
     it('moves back after a restart of the brokers', async () => {
       const fixture = await stoppedAtTruncation(clockOffsetMs);
       for (const id of [1, 2]) fixture.kill(id);
-      fixture.change({ action: 'resume', truncates: true, acceptsMissedTombstones: false });
+      fixture.change(TRUNCATE);
       await fixture.start(1, 2);
       await fixture.rounds(3);
       expect(await fixture.committed('g')).toBe('3');
     });
   },
 );
+
+describe('a group offset that races with a truncation', () => {
+  it('is rejected if the link has read the end of the mirror before', async () => {
+    const fixture = await stoppedAtTruncation(0);
+    const { leaderEpoch } = fixture.log.image.partition(fixture.mirror()!.topicId, 0)!;
+    fixture.change(TRUNCATE);
+    await fixture.time.advance(200);
+    const sent = await sendOffset(fixture, 100, { sourceOffset: 5, leaderEpoch });
+    expect(sent).toMatchObject({ value: { groups: [{ error: 'FENCED_LEADER_EPOCH' }] } });
+    expect(await fixture.committed('g')).toBe('3');
+  });
+
+  it('moves back if its write was in flight', async () => {
+    const fixture = await stoppedAtTruncation(0);
+    const groups = await fixture.groupsOf(fixture, 'behind');
+    const topics = [{ topic: TOPIC.name, partitions: [{ partition: 0, offset: 5, metadata: '' }] }];
+    void groups.commitWithoutMember('behind', topics);
+    fixture.change(TRUNCATE);
+    await fixture.time.advance(1_000);
+    expect(await fixture.committed('behind')).toBe('3');
+  });
+
+  it.each([
+    ['commit', '3'],
+    ['abort', '1'],
+  ] as const)('waits for its transaction to %s', async (outcome, expected) => {
+    const fixture = await stoppedAtTruncation(0);
+    const groups = await fixture.groupsOf(fixture, 'behind');
+    const transaction = { producerId: producerId(7), producerEpoch: 0 };
+    const topics = [{ topic: TOPIC.name, partitions: [{ partition: 0, offset: 5, leaderEpoch: -1, metadata: '' }] }];
+    const request = { groupId: 'behind', generationId: -1, memberId: '', transaction, topics };
+    await fixture.time.resolve(groups.commitTransactionOffsets(request, () => Promise.resolve('NONE')));
+    fixture.change(TRUNCATE);
+    await fixture.time.advance(1_000);
+    const end = { ...transaction, outcome, coordinatorEpoch: 0, endsEpoch: false };
+    expect(await fixture.time.resolve(groups.endTransaction(groups.partitionFor('behind'), end, 1_000))).toBe('NONE');
+    await fixture.time.advance(1_000);
+    expect(await fixture.committed('behind')).toBe(expected);
+  });
+});
 
 describe('the group offsets of a link', () => {
   it.each([7, 9])('follow the source with OffsetFetch %i, up to the end of the mirror', async (version) => {
@@ -162,33 +219,8 @@ describe('the group offsets of a link', () => {
     const fixture = await CoordinatedLink.start();
     await fixture.commit(fixture.source, 'g', 2);
     await fixture.link();
-    const { topicId, version } = fixture.mirror()!;
-    const located = await (await fixture.groupsOf(fixture, 'g')).locate('g');
-    const { mirrorCoordinator } = fixture.broker(located.ok ? located.value.nodeId : -1).server;
-    const send = (sequence: number, topicVersion: number) => {
-      const ends = { highWatermark: 3, logEndOffset: 3 };
-      const offsets = [
-        {
-          topicId,
-          topicVersion,
-          partition: 0,
-          sourceOffset: 1,
-          metadata: '',
-          hasChanged: true,
-          isFirstSync: false,
-          ...ends,
-        },
-      ];
-      const header = {
-        linkId: LINK.id,
-        metadataOffset: fixture.log.image.provenance.offset,
-        sequence,
-        endsReadAtMs: 0,
-      };
-      return fixture.time.resolve(
-        mirrorCoordinator.commitOffsets({ ...header, validateOnly: false, groups: [{ groupId: 'g', offsets }] }),
-      );
-    };
+    const { version } = fixture.mirror()!;
+    const send = (sequence: number, topicVersion: number) => sendOffset(fixture, sequence, { topicVersion });
     expect(await send(1, version)).toMatchObject({ error: { code: 'NOT_COORDINATOR' } });
     expect(await send(100, version - 1)).toMatchObject({ value: { groups: [{ error: 'UNKNOWN_TOPIC_ID' }] } });
     expect(await fixture.committed('g')).toBe('2');
