@@ -1,5 +1,5 @@
 import { producerId, success, type TopicPartition } from '@milena/model';
-import { DiskError, silentLogger } from '@milena/platform';
+import { DiskError, noMeter, silentLogger } from '@milena/platform';
 import { createMemoryDisk, createSeededRandom, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import { encodeTransactionMarker } from '@milena/record-batch';
 import type { LogDirectory } from './directory/log-directory';
@@ -14,7 +14,7 @@ async function openDirectory(disk: MemoryDisk): Promise<LogDirectory> {
   const { clock, timers } = createVirtualTime();
   const random = createSeededRandom(1);
   const options = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL };
-  return valueOf(await openLogDirectory({ ...options, verify: undefined }));
+  return valueOf(await openLogDirectory({ ...options, meter: noMeter, verify: undefined }));
 }
 
 async function created(disk: MemoryDisk): Promise<{ directory: LogDirectory; log: PartitionLog }> {

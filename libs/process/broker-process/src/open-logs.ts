@@ -72,11 +72,12 @@ async function formatAndOpenDirectory(
 }
 
 async function openLocked(
-  { disk, clock, timers, random, logger }: Platform,
+  { disk, clock, timers, meter, random, logger }: Platform,
   path: string,
   options: Pick<Parameters<typeof openLogDirectory>[0], 'config' | 'checkpointIntervalMs' | 'deleteDelayMs'>,
 ): Promise<LogDirectory> {
-  const opened = await openLogDirectory({ disk, clock, timers, random, logger, path, verify: undefined, ...options });
+  const ports = { disk, clock, timers, meter, random, logger };
+  const opened = await openLogDirectory({ ...ports, path, verify: undefined, ...options });
   if (opened.ok) return opened.value;
   const holder = disk.lockHolder(`${path}/.lock`);
   throw new Error(holder === undefined ? opened.error.message : `log directory ${path} is in use by ${holder}`);

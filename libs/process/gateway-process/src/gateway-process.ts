@@ -4,7 +4,7 @@ import { newScramCredential } from '@milena/authentication';
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
 import { createRequestValidator, GatewayServer, REQUEST_BYTES_MAX } from '@milena/gateway-server';
 import { invariant } from '@milena/model';
-import type { Timer } from '@milena/platform';
+import { BackgroundTask } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { createSchemaEngine, SHARED_ENGINE_LIMITS } from '@milena/schema-formats';
 import {
@@ -45,7 +45,7 @@ export class GatewayProcess {
   readonly #channel: ActiveControllerChannel;
   readonly #gateway: GatewayServer;
   readonly #listeners: ApiListeners;
-  #timer: Timer | undefined;
+  readonly #readiness: BackgroundTask;
   #isReady = false;
   #wasReady = false;
   #isStopping = false;
@@ -102,6 +102,11 @@ export class GatewayProcess {
       },
       http: { handshake: security.handshake('HTTP'), healthChecks, handle: this.#httpHandler(api, security) },
     });
+    this.#readiness = new BackgroundTask(platform, {
+      name: 'gateway-readiness',
+      intervalMs: HEALTH_INTERVAL_MS,
+      run: () => this.#checkReadiness(),
+    });
     serveAdminGrpc(this.#listeners.grpc, api, identify);
     this.#reportHealth(false);
   }
@@ -119,7 +124,7 @@ export class GatewayProcess {
     this.#attachment?.start();
     // Not awaited: with an unformatted directory, this waits indefinitely for the quorum to report the cluster id.
     if (this.options.node === undefined) void this.#node.metadataLog.start().catch(this.options.onFatal);
-    this.#watchReadiness();
+    void this.#readiness.runNow();
   }
 
   /** Whether the gateway follows a live controller quorum. */
@@ -138,7 +143,7 @@ export class GatewayProcess {
     this.#isStopping = true;
     this.#attachment?.stop();
     this.#isReady = false;
-    this.#timer?.cancel();
+    this.#readiness.close();
     this.#reportHealth(false);
     this.#gateway.endStreams();
     await this.#listeners.stop();
@@ -159,8 +164,7 @@ export class GatewayProcess {
     });
   }
 
-  #watchReadiness(): void {
-    if (this.#isStopping) return;
+  #checkReadiness(): void {
     const isReady = this.#gateway.isReady();
     if (isReady !== this.#isReady) {
       this.#isReady = isReady;
@@ -168,7 +172,6 @@ export class GatewayProcess {
       this.#reportHealth(isReady);
       this.#node.platform.logger.info(isReady ? 'gateway ready' : 'gateway lost contact with the controller quorum');
     }
-    this.#timer = this.#node.platform.timers.after(HEALTH_INTERVAL_MS, () => this.#watchReadiness());
   }
 
   #reportHealth(isServing: boolean): void {

@@ -27,6 +27,7 @@ export function createRegistryServer({ security, platform, metadata, client }: R
   const topic = {
     client,
     logger: platform.logger,
+    meter: platform.meter,
     topic: server.string('schema.registry.topic'),
     replicationFactor: server.isGiven(factorKey) ? server.number(factorKey) : undefined,
     registeredBrokers: () => [...metadata.image().brokers()].length,

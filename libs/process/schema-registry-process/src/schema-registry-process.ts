@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { KafkaClient } from '@milena/kafka-client';
 import { endpointText, invariant } from '@milena/model';
-import type { Timer } from '@milena/platform';
+import { BackgroundTask } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { SchemaService } from '@milena/proto/admin/schema';
 import { serveGrpc, type SchemaRegistryServer } from '@milena/schema-registry-server';
@@ -40,7 +40,7 @@ export class SchemaRegistryProcess {
   readonly #client: KafkaClient;
   readonly #server: SchemaRegistryServer;
   readonly #listeners: ApiListeners;
-  #timer: Timer | undefined;
+  readonly #readiness: BackgroundTask;
   #whyNotReady: string | undefined = 'starting';
   #isStopping = false;
 
@@ -54,6 +54,7 @@ export class SchemaRegistryProcess {
     this.#attachment = createNodeAttachment(options, this.#node, endpointText(endpoints.advertised));
     const metadata = (this.#metadata = new FollowedMetadata(this.#node, config.server));
     const { platform } = this.#node;
+    this.#readiness = new BackgroundTask(platform, { name: 'registry-readiness', run: () => this.#checkReadiness() });
     this.#client = createBrokerClient(security, platform, () => metadata.image());
     this.#server = createRegistryServer({ security, platform, metadata, client: this.#client });
     const requestBytesMax = config.server.number('schema.registry.request.max.bytes');
@@ -95,7 +96,7 @@ export class SchemaRegistryProcess {
     this.#attachment?.start();
     // Not awaited: without a formatted directory, this waits indefinitely for the quorum to report the cluster id.
     if (this.options.node === undefined) void this.#node.metadataLog.start().catch(this.options.onFatal);
-    this.#awaitReadiness();
+    void this.#readiness.runNow();
   }
 
   /**
@@ -115,7 +116,7 @@ export class SchemaRegistryProcess {
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.#attachment?.stop();
-    this.#timer?.cancel();
+    this.#readiness.close();
     this.#listeners.setServing([SchemaService.typeName], false);
     await this.#listeners.stop();
     this.#client.close();
@@ -123,15 +124,11 @@ export class SchemaRegistryProcess {
     if (this.options.node === undefined) await this.#node.metadataLog.stop();
   }
 
-  #awaitReadiness(): void {
-    const { logger, timers } = this.#node.platform;
+  #checkReadiness(): void {
     const { isLoaded, problem = 'reading the schemas topic' } = this.#server;
     this.#whyNotReady = this.#metadata.poll() ?? (isLoaded ? undefined : problem);
-    if (this.#whyNotReady !== undefined) {
-      this.#timer = timers.after(READINESS_INTERVAL_MS, () => this.#awaitReadiness());
-      return;
-    }
+    if (this.#whyNotReady !== undefined) return this.#readiness.trigger(READINESS_INTERVAL_MS);
     this.#listeners.setServing([SchemaService.typeName], true);
-    logger.info('schema registry ready');
+    this.#node.platform.logger.info('schema registry ready');
   }
 }

@@ -1,4 +1,4 @@
-import type { Platform, Timer } from '@milena/platform';
+import { BackgroundTask, type Platform } from '@milena/platform';
 
 const POLL_MS = 500;
 
@@ -9,33 +9,33 @@ const POLL_MS = 500;
  */
 export class InSyncLatch {
   #waitsFor: string | undefined = 'the node is starting';
-  #timer: Timer | undefined;
-  #isStopped = false;
+  readonly #task: BackgroundTask;
 
   /** `check` returns what the node is waiting for, or undefined if it is in sync. It must not throw. */
   constructor(
-    private readonly platform: Pick<Platform, 'timers' | 'logger'>,
+    private readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger' | 'meter'>,
     private readonly check: () => Promise<string | undefined> | string | undefined,
-  ) {}
+  ) {
+    this.#task = new BackgroundTask(platform, { name: 'in-sync-check', run: () => this.#poll() });
+  }
 
   /** What the node is waiting for; undefined from the first time that it was in sync until `stop`. */
   get waitsFor(): string | undefined {
-    return this.#isStopped ? 'the node is stopping' : this.#waitsFor;
+    return this.#task.isClosed ? 'the node is stopping' : this.#waitsFor;
   }
 
   start(): void {
-    if (!this.#isStopped) void this.#poll();
+    void this.#task.runNow();
   }
 
   stop(): void {
-    this.#isStopped = true;
-    this.#timer?.cancel();
+    this.#task.close();
   }
 
   async #poll(): Promise<void> {
     this.#waitsFor = await this.check();
-    if (this.#isStopped) return;
+    if (this.#task.isClosed) return;
     if (this.#waitsFor === undefined) this.platform.logger.info('in sync for the first time since the start');
-    else this.#timer = this.platform.timers.after(POLL_MS, () => this.start());
+    else this.#task.trigger(POLL_MS);
   }
 }

@@ -2,7 +2,7 @@ import { brokerHeartbeatRpc } from '@milena/cluster-protocol';
 import type { BrokerHeartbeatResponse } from '@milena/controller';
 import type { ActiveControllerChannel } from '@milena/controller-client';
 import { isSameList, NO_OFFSET, unreachable, type Result, type Uuid } from '@milena/model';
-import type { Logger, Timer, Tracer } from '@milena/platform';
+import { BackgroundTask, type Logger, type Meter, type Tracer } from '@milena/platform';
 import { BrokerStartFailure } from './broker-start-failure';
 import { callController } from './call-controller';
 import { FastFencingConsent, type FastFencingConsentOptions } from './fast-fencing-consent';
@@ -25,6 +25,7 @@ export interface BrokerLifecycleOptions extends FastFencingConsentOptions {
   readonly registrar: Registrar;
   readonly logger: Logger;
   readonly tracer: Tracer;
+  readonly meter: Meter;
   readonly controlledShutdownTimeoutMs: number;
   /** Whether the applied metadata contains this broker's registration with the given broker epoch. */
   readonly knowsRegistration: (brokerEpoch: number) => boolean;
@@ -46,9 +47,7 @@ export class BrokerLifecycle {
   /** Send time of the last request that the active controller responded to successfully. */
   #lastContactMs = -Infinity;
   #tieredBrokersMetadataOffset: number = NO_OFFSET;
-  #heartbeatTimer: Timer | undefined;
-  #isHeartbeatInFlight = false;
-  #isHeartbeatDue = false;
+  readonly #heartbeat: BackgroundTask;
   #hasReportedCaughtUp = false;
   #failedDirectories: readonly Uuid[] = [];
   #hasNoDirectory = false;
@@ -60,6 +59,7 @@ export class BrokerLifecycle {
   constructor(private readonly options: BrokerLifecycleOptions) {
     this.#trace = new LifecycleTrace(options.tracer, options.nodeId);
     this.#consent = new FastFencingConsent(options);
+    this.#heartbeat = new BackgroundTask(options, { name: 'broker-heartbeat', run: () => this.#sendHeartbeat() });
   }
 
   get state(): LifecycleState {
@@ -155,7 +155,7 @@ export class BrokerLifecycle {
   close(): Promise<void> {
     this.#state = 'closed';
     this.#trace.end('broker stopped');
-    this.#heartbeatTimer?.cancel();
+    this.#heartbeat.close();
     this.#consent.close();
     this.#controlledShutdown?.end();
     return this.options.registrar.close();
@@ -163,6 +163,7 @@ export class BrokerLifecycle {
 
   async #register(): Promise<void> {
     this.#state = 'registering';
+    this.#heartbeat.stop();
     const formerEpoch = this.#brokerEpoch === NOT_REGISTERED ? undefined : this.#brokerEpoch;
     this.#trace.registering({ isFirst: formerEpoch === undefined });
     const outcome = await this.options.registrar.register(formerEpoch, () => this.#trace.rpcParent());
@@ -189,14 +190,11 @@ export class BrokerLifecycle {
   }
 
   #heartbeatNow(): void {
-    if (this.#isHeartbeatInFlight) this.#isHeartbeatDue = true;
-    else void this.#sendHeartbeat();
+    if (this.#heartbeat.isRunning) this.#heartbeat.trigger();
+    else void this.#heartbeat.runNow();
   }
 
   async #sendHeartbeat(): Promise<void> {
-    this.#heartbeatTimer?.cancel();
-    this.#isHeartbeatInFlight = true;
-    this.#isHeartbeatDue = false;
     const { channel, clock, nodeId, principal, metadataOffset, heartbeatIntervalMs, sessionTimeoutMs } = this.options;
     const sentAtMs = clock.monotonicMs();
     const request = {
@@ -213,11 +211,10 @@ export class BrokerLifecycle {
     };
     const timeoutMs = Math.max(heartbeatIntervalMs, Math.min(HEARTBEAT_TIMEOUT_MS, sessionTimeoutMs / 4));
     const outcome = await callController(channel, brokerHeartbeatRpc, request, timeoutMs, this.#trace.rpcParent());
-    this.#isHeartbeatInFlight = false;
     if (outcome.ok) {
       this.#lastContactMs = sentAtMs;
       this.#tieredBrokersMetadataOffset = outcome.value.tieredBrokersMetadataOffset ?? NO_OFFSET;
-    }
+    } else this.#heartbeat.fail(outcome.error.message);
     this.#handleHeartbeatResponse(outcome);
     if (outcome.ok && this.#state !== 'closed') this.#consent.handleResponse(request.sequence, outcome.value);
   }
@@ -231,6 +228,7 @@ export class BrokerLifecycle {
       case 'leaving':
         if (outcome.ok ? outcome.value.shouldShutDown : isRegistrationStale(outcome)) {
           this.#trace.end(outcome.ok ? undefined : outcome.error.code);
+          this.#heartbeat.stop();
           this.#controlledShutdown?.end();
         } else this.#scheduleHeartbeat(QUICK_HEARTBEAT_MS);
         return;
@@ -244,9 +242,7 @@ export class BrokerLifecycle {
   }
 
   #scheduleHeartbeat(delayMs: number): void {
-    const delay = this.#isHeartbeatDue ? 0 : Math.min(delayMs, this.options.heartbeatIntervalMs);
-    this.#heartbeatTimer?.cancel();
-    this.#heartbeatTimer = this.options.timers.after(delay, () => void this.#sendHeartbeat());
+    this.#heartbeat.trigger(Math.min(delayMs, this.options.heartbeatIntervalMs));
   }
 }
 

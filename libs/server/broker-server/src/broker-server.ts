@@ -464,6 +464,7 @@ export class BrokerServer {
     return new BrokerLifecycle({
       clock,
       timers,
+      meter,
       logger,
       tracer,
       nodeId,

@@ -3,7 +3,7 @@ import { registerController, type RegisterControllerRequest } from '@milena/cont
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
 import { METADATA_VERSION_FEATURE, type MetadataImage } from '@milena/metadata';
 import { randomUuid, type Result } from '@milena/model';
-import type { Timer, UnaryOutcome } from '@milena/platform';
+import { BackgroundTask, type UnaryOutcome } from '@milena/platform';
 import type { ActingController } from './acting-controller';
 import { CONTROLLER_LIMITS, type ControllerServerOptions } from './controller-server-options';
 
@@ -15,14 +15,15 @@ export class ControllerRegistrar {
   readonly #controller: ActingController;
   readonly #request: RegisterControllerRequest;
   readonly #channel: ActiveControllerChannel;
-  #state: 'unknown' | 'calling' | 'pausing' | 'registered' | 'closed' = 'unknown';
-  #pause: Timer | undefined;
+  /** Closed once the metadata log has the registration. */
+  readonly #task: BackgroundTask;
 
   constructor(
     controller: ActingController,
     { platform, nodeId, config, connector, metadataLog, endpoint }: ControllerServerOptions,
   ) {
     this.#controller = controller;
+    this.#task = new BackgroundTask(platform, { name: 'controller-registration', run: () => this.#check() });
     this.#channel = createActiveControllerChannel({ platform, connector, metadataLog, bootstrap: [] });
     const [name = 'CONTROLLER'] = config.server.list('controller.listener.names');
     this.#request = {
@@ -37,43 +38,36 @@ export class ControllerRegistrar {
 
   /** Starts the registration if it is needed and possible. Called after every commit and leader change. */
   maybeRegister(): void {
-    if (this.#state !== 'unknown') return;
-    const { committedImage: image, isActive, options } = this.#controller;
-    const { controllerId, incarnationId } = this.#request;
-    if (image.controllers().some((each) => each.id === controllerId && each.incarnationId === incarnationId)) {
-      this.#state = 'registered';
-      return;
-    }
-    const canCall = isActive || options.metadataLog.leader().endpoint !== undefined;
-    if (image.featureLevel(METADATA_VERSION_FEATURE) === 0 || !canCall) return;
-    // The registration would replace that of the voter, which may be running.
-    if (options.metadataLog.identity().isNodeIdTaken) return this.#checkAgainLater();
-    this.#state = 'calling';
-    this.#register(isActive).catch(options.onFatal);
+    if (!this.#task.isClosed && !this.#task.isBusy) void this.#task.runNow();
   }
 
   close(): void {
-    this.#state = 'closed';
-    this.#pause?.cancel();
+    this.#task.close();
     this.#channel.close();
+  }
+
+  #check(): void | Promise<void> {
+    const { committedImage: image, isActive, options } = this.#controller;
+    const { controllerId, incarnationId } = this.#request;
+    if (image.controllers().some((each) => each.id === controllerId && each.incarnationId === incarnationId))
+      return this.#task.close();
+    const canCall = isActive || options.metadataLog.leader().endpoint !== undefined;
+    if (image.featureLevel(METADATA_VERSION_FEATURE) === 0 || !canCall) return;
+    // The registration would replace that of the voter, which may be running.
+    if (options.metadataLog.identity().isNodeIdTaken) return this.#task.trigger(CONTROLLER_LIMITS.registrationPauseMs);
+    return this.#register(isActive).catch(options.onFatal);
   }
 
   async #register(isActive: boolean): Promise<void> {
     const { platform } = this.#controller.options;
     const outcome = isActive ? await this.#submit() : await this.#call();
-    if (this.#state !== 'calling') return;
-    if (!outcome.ok)
+    if (this.#task.isClosed) return;
+    if (!outcome.ok) {
       platform.logger.debug('failed to register this controller; will retry', { reason: outcome.error.message });
+      this.#task.fail(outcome.error.message);
+    }
     // Success is detected from the metadata log. Check it again after a pause, and retry if necessary.
-    this.#checkAgainLater();
-  }
-
-  #checkAgainLater(): void {
-    this.#state = 'pausing';
-    this.#pause = this.#controller.options.platform.timers.after(CONTROLLER_LIMITS.registrationPauseMs, () => {
-      this.#state = 'unknown';
-      this.maybeRegister();
-    });
+    this.#task.trigger(CONTROLLER_LIMITS.registrationPauseMs);
   }
 
   #submit(): Promise<Result<unknown>> {

@@ -1,5 +1,5 @@
 import { decide, partitionRules, PreferredLeaders } from '@milena/controller';
-import type { Timer } from '@milena/platform';
+import { BackgroundTask, sleep } from '@milena/platform';
 import type { ActingController } from './acting-controller';
 import { eventTrace, type EventTrace } from './tracing/event-trace';
 
@@ -23,23 +23,29 @@ export interface LeaderBalancerSettings {
 export class LeaderBalancer {
   /** The time at which each broker was last unfenced. A check removes the entries that it does not skip. */
   readonly #unfencedMs = new Map<number, number>();
-  #timer: Timer | undefined;
+  readonly #task: BackgroundTask;
   /** Incremented when this controller stops being active, which ends the check in progress. */
   #generation = 0;
 
   constructor(
     private readonly controller: ActingController,
     private readonly settings: LeaderBalancerSettings,
-  ) {}
+  ) {
+    const { platform, onFatal } = controller.options;
+    this.#task = new BackgroundTask(platform, {
+      name: 'preferred-leader-election',
+      intervalMs: settings.intervalMs,
+      run: () => {
+        const event = eventTrace(platform.tracer, { name: 'preferred leader election' });
+        const rebalanced = this.#rebalance(event).catch(onFatal);
+        event?.covers(rebalanced);
+        return rebalanced;
+      },
+    });
+  }
 
   start(): void {
-    if (!this.settings.isEnabled) return;
-    this.#timer = this.#after(this.settings.intervalMs, () => {
-      const { platform, onFatal } = this.controller.options;
-      const event = eventTrace(platform.tracer, { name: 'preferred leader election' });
-      const rebalanced = this.#rebalance(event).catch(onFatal);
-      event?.covers(rebalanced);
-    });
+    if (this.settings.isEnabled) this.#task.trigger(this.settings.intervalMs);
   }
 
   noteUnfenced(brokerId: number): void {
@@ -48,8 +54,7 @@ export class LeaderBalancer {
 
   stop(): void {
     this.#generation += 1;
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#task.stop();
   }
 
   async #rebalance(event: EventTrace | undefined): Promise<void> {
@@ -68,17 +73,15 @@ export class LeaderBalancer {
           event,
         });
         // The next check retries the elections that failed.
-        if (!outcome.ok) break;
+        if (!outcome.ok) {
+          this.#task.fail(outcome.error.message);
+          break;
+        }
         elections += records.length;
       }
-      await new Promise<void>((resolve) => this.#after(0, resolve));
+      await sleep(controller.options.platform.timers, 0);
     }
     if (elections > 0)
       controller.options.platform.logger.info('rebalanced leadership to preferred replicas', { elections });
-    if (generation === this.#generation) this.start();
-  }
-
-  #after(ms: number, run: () => void): Timer {
-    return this.controller.options.platform.timers.after(ms, run);
   }
 }

@@ -1,7 +1,7 @@
 import { decide, partitionRules, recoverLeader, replicasToCompare } from '@milena/controller';
 import type { MetadataRecord } from '@milena/metadata';
 import { NO_NODE, topicPartitionName, type TopicPartition } from '@milena/model';
-import type { Timer } from '@milena/platform';
+import { BackgroundTask } from '@milena/platform';
 import { CONTROLLER_LIMITS } from './controller-server-options';
 import type { ActingController } from './acting-controller';
 import { OfflinePartitionsLog } from './offline-partitions-log';
@@ -20,14 +20,17 @@ export class LeaderRecovery {
   readonly #reports: ReplicaLogReports;
   /** Since when the logs of each partition have been requested without an election, by partition name. */
   #comparedSinceMs = new Map<string, number>();
-  #next: { readonly timer: Timer; readonly dueMs: number } | undefined;
+  /** A trigger never postpones a run, so a steady stream of metadata changes cannot keep a partition offline. */
+  readonly #task: BackgroundTask;
   #isRunning = false;
   /** Incremented when this controller stops being active, which ends the run in progress. */
   #generation = 0;
   #elections = 0;
 
   constructor(private readonly controller: ActingController) {
+    const { platform, onFatal } = controller.options;
     this.#reports = new ReplicaLogReports(controller);
+    this.#task = new BackgroundTask(platform, { name: 'leader-recovery', run: () => void this.#run().catch(onFatal) });
   }
 
   /** The number of leaders that this node has elected by comparing logs. */
@@ -36,37 +39,23 @@ export class LeaderRecovery {
   }
 
   start(): void {
-    this.#runWithin(CONTROLLER_LIMITS.recoveryRetryMs);
+    this.#task.trigger(CONTROLLER_LIMITS.recoveryRetryMs);
   }
 
   stop(): void {
     this.#generation += 1;
     this.#comparedSinceMs.clear();
     this.#reports.clear();
-    this.#next?.timer.cancel();
-    this.#next = undefined;
+    this.#task.stop();
   }
 
   /** Schedules a run if one of the appended records can make an election possible. */
   noteAppended(records: readonly MetadataRecord[]): void {
-    if (records.some(mayAllowElection)) this.#runWithin(CONTROLLER_LIMITS.recoveryDelayMs);
-  }
-
-  /** Never postpones a scheduled run, so a steady stream of metadata changes cannot keep a partition offline. */
-  #runWithin(ms: number): void {
-    const { platform, onFatal } = this.controller.options;
-    const dueMs = this.controller.nowMs() + ms;
-    if (this.#next !== undefined && this.#next.dueMs <= dueMs) return;
-    this.#next?.timer.cancel();
-    const timer = platform.timers.after(ms, () => {
-      this.#next = undefined;
-      this.#run().catch(onFatal);
-    });
-    this.#next = { timer, dueMs };
+    if (records.some(mayAllowElection)) this.#task.trigger(CONTROLLER_LIMITS.recoveryDelayMs);
   }
 
   async #run(): Promise<void> {
-    if (this.#isRunning) return this.#runWithin(CONTROLLER_LIMITS.recoveryDelayMs);
+    if (this.#isRunning) return this.#task.trigger(CONTROLLER_LIMITS.recoveryDelayMs);
     const generation = this.#generation;
     const comparisons = this.#comparisons();
     const nowMs = this.controller.nowMs();
@@ -82,7 +71,7 @@ export class LeaderRecovery {
       }
       this.#isRunning = false;
       if (generation !== this.#generation) return;
-      this.#runWithin(CONTROLLER_LIMITS.recoveryRetryMs);
+      this.#task.trigger(CONTROLLER_LIMITS.recoveryRetryMs);
     }
     this.#offlineLog.update(this.controller.options.platform.logger, this.controller.latestImage);
   }

@@ -1,5 +1,5 @@
 import { decide } from '@milena/controller';
-import type { Timer } from '@milena/platform';
+import { BackgroundTask } from '@milena/platform';
 import type { ActingController } from './acting-controller';
 
 /**
@@ -7,32 +7,28 @@ import type { ActingController } from './acting-controller';
  * measurable and exposes a leader that cannot commit. At most one such record is uncommitted at a time.
  */
 export class NoOpRecordWriter {
-  #timer: Timer | undefined;
+  readonly #task: BackgroundTask;
   #isWaiting = false;
 
   constructor(
     private readonly controller: ActingController,
     /** `metadata.max.idle.interval.ms`; 0 disables no-op records. */
     private readonly intervalMs: number,
-  ) {}
+  ) {
+    this.#task = new BackgroundTask(controller.options.platform, { name: 'no-op-record', run: () => this.#check() });
+  }
 
   start(): void {
-    if (this.intervalMs > 0) this.#scheduleCheck(this.intervalMs);
+    if (this.intervalMs > 0) this.#task.trigger(this.intervalMs);
   }
 
   stop(): void {
-    this.#timer?.cancel();
-    this.#timer = undefined;
-  }
-
-  #scheduleCheck(delayMs: number): void {
-    this.#timer?.cancel();
-    this.#timer = this.controller.options.platform.timers.after(delayMs, () => this.#check());
+    this.#task.stop();
   }
 
   #check(): void {
     const idleMs = this.controller.nowMs() - this.controller.lastAppendMs;
-    this.#scheduleCheck(idleMs < this.intervalMs ? this.intervalMs - idleMs : this.intervalMs);
+    this.#task.trigger(idleMs < this.intervalMs ? this.intervalMs - idleMs : this.intervalMs);
     if (idleMs < this.intervalMs || this.#isWaiting) return;
     this.#isWaiting = true;
     this.controller

@@ -52,8 +52,8 @@ export class QuorumController implements ActingController, MetadataLogListener {
   readonly balancer: LeaderBalancer;
   readonly zookeeper: ZookeeperControlManager;
   readonly migration: MigrationControlManager;
-  readonly balances = new BalanceDriver(this);
-  readonly linkChanges = new LinkChangeDriver(this);
+  readonly balances: BalanceDriver;
+  readonly linkChanges: LinkChangeDriver;
   readonly requestFence = new RequestFence();
   readonly #options: ControllerServerOptions;
   readonly #replicated: ReplicatedState<MetadataImage, MetadataRecord>;
@@ -81,6 +81,8 @@ export class QuorumController implements ActingController, MetadataLogListener {
     this.fencing = new BrokerFencing(this);
     this.sweeper = new PartitionSweeper(this);
     this.recovery = new LeaderRecovery(this);
+    this.balances = new BalanceDriver(this);
+    this.linkChanges = new LinkChangeDriver(this);
     this.zookeeper = new ZookeeperControlManager(this);
     this.migration = new MigrationControlManager(this);
     this.electionWait = new ElectionWait({

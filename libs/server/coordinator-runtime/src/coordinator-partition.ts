@@ -47,10 +47,11 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
     private readonly partition: Partition,
     options: Pick<StoreApplierOptions<Image>, 'store' | 'after'>,
   ) {
-    const { timers, logger } = coordination.platform;
-    this.#applier = new StoreApplier({ ...coordination, ...options, partition, timers, logger });
-    const { replay } = coordination;
-    this.#standby = new StandbyImage({ partition, replay, load: (pause) => this.#applier.load(pause), timers, logger });
+    const { clock, timers, meter, logger } = coordination.platform;
+    const ports = { clock, timers, meter, logger };
+    const { emptyImage, replay } = coordination;
+    this.#applier = new StoreApplier({ ...ports, ...options, emptyImage, replay, partition });
+    this.#standby = new StandbyImage({ ...ports, partition, replay, load: (pause) => this.#applier.load(pause) });
   }
 
   /** The active coordinator, or NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS. */

@@ -1,12 +1,12 @@
 import { ByteWriter } from '@milena/bytes';
 import {
+  BackgroundTask,
   StateStoreError,
   type Logger,
   type StateChange,
   type StateStore,
   type StateStores,
-  type Timer,
-  type Timers,
+  type TaskPlatform,
 } from '@milena/platform';
 import { decodeManifest, encodeManifest, type PageChange, type StoreManifest } from './store-manifest';
 import { checkedPage, type StorePage } from './store-page';
@@ -32,11 +32,10 @@ export interface ScanOptions {
   readonly pause: (() => Promise<void>) | undefined;
 }
 
-export interface CoordinatorStoreOptions {
+export interface CoordinatorStoreOptions extends TaskPlatform {
   readonly stateStores: StateStores;
   readonly dir: string;
   readonly logger: Logger;
-  readonly timers: Timers;
 }
 
 /**
@@ -46,11 +45,13 @@ export interface CoordinatorStoreOptions {
  * memory.
  */
 export class CoordinatorStore {
+  readonly #reopening: BackgroundTask;
   #store: Promise<StateStore | undefined> | undefined;
-  #reopening: Timer | undefined;
   #isClosed = false;
 
-  constructor(private readonly options: CoordinatorStoreOptions) {}
+  constructor(private readonly options: CoordinatorStoreOptions) {
+    this.#reopening = new BackgroundTask(options, { name: 'coordinator-store-reopen', run: () => this.#reopen() });
+  }
 
   /** Returns a partition's manifest: 'none' if nothing is stored, undefined if the store is unavailable. */
   async manifest(partition: number): Promise<StoreManifest | 'none' | 'unreadable' | undefined> {
@@ -120,7 +121,7 @@ export class CoordinatorStore {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#reopening?.cancel();
+    this.#reopening.close();
     const store = await this.#store;
     try {
       await store?.close();
@@ -142,17 +143,14 @@ export class CoordinatorStore {
         directory: dir,
         error,
       });
-      this.#reopenLater();
+      this.#reopening.trigger(REOPEN_MS);
       return undefined;
     }
   }
 
-  #reopenLater(): void {
-    if (this.#isClosed || this.#reopening !== undefined) return;
-    this.#reopening = this.options.timers.after(REOPEN_MS, () => {
-      this.#reopening = undefined;
-      this.#store = this.#open();
-    });
+  async #reopen(): Promise<void> {
+    this.#store = this.#open();
+    if ((await this.#store) === undefined) this.#reopening.fail('failed to open coordinator store');
   }
 
   async #attempt<T>(operation: string, work: (store: StateStore) => Promise<T>): Promise<T | undefined> {
@@ -172,7 +170,7 @@ export class CoordinatorStore {
       // After a failed write the store rejects all further writes, so it must be reopened.
       this.#store = Promise.resolve(undefined);
       store.close().catch(() => undefined);
-      this.#reopenLater();
+      this.#reopening.trigger(REOPEN_MS);
       return undefined;
     }
   }

@@ -1,6 +1,6 @@
 import { DEFAULT_LOG_CONFIG, openPartitionLog, replaceFile, type PartitionLog } from '@milena/log-store';
 import { NO_EPOCH, timestampMs, ZERO_OFFSET, type LogEntry } from '@milena/model';
-import { silentLogger, sleep } from '@milena/platform';
+import { noMeter, silentLogger, sleep } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type VirtualTime } from '@milena/platform/testing';
 import { encodeBatch } from '@milena/record-batch';
 import { LOG_BEGINNING } from './log-position';
@@ -51,7 +51,7 @@ function followed(time: VirtualTime, log: PartitionLog, load = () => Promise.res
   };
   const keyOf = (entry: LogEntry): string => ('key' in entry ? entry.key.toString() : '');
   const replay = (image: string, entries: readonly LogEntry[]): string => image + entries.map(keyOf).join('');
-  return new StandbyImage({ partition, replay, load, timers: time.timers, logger: silentLogger });
+  return new StandbyImage({ partition, replay, load, ...time, meter: noMeter, logger: silentLogger });
 }
 
 test('a follower has replayed the committed records before it becomes leader', async () => {

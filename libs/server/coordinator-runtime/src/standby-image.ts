@@ -1,5 +1,5 @@
 import { ZERO_OFFSET, type LogEntry, type Offset } from '@milena/model';
-import { sleep, type Logger, type Timer, type Timers } from '@milena/platform';
+import { BackgroundTask, sleep, type Logger, type TaskPlatform } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import { isPrefixOfLog, positionBefore, watchLog, type LogPosition } from './log-position';
 import { readRecordChunk } from './record-chunk';
@@ -11,12 +11,11 @@ const FOLLOWER_PAUSE_MS = 10;
 /** Delay before a leader repeats a read that failed. */
 const RETRY_MS = 1_000;
 
-export interface StandbyImageOptions<Image> {
+export interface StandbyImageOptions<Image> extends TaskPlatform {
   readonly partition: Pick<Partition, 'topicPartition' | 'log' | 'highWatermark' | 'readableEnd'>;
   readonly replay: (image: Image, entries: readonly LogEntry[]) => Image;
   /** Loads the initial image from the local store, awaiting `pause` between reads. */
   readonly load: (pause: () => Promise<void>) => Promise<ImageAt<Image>>;
-  readonly timers: Timers;
   readonly logger: Logger;
 }
 
@@ -45,22 +44,23 @@ export interface ReadImage<Image> extends ImageAt<Image> {
 export class StandbyImage<Image> {
   #current: ImageAt<Image> | undefined;
   #loading: Promise<ImageAt<Image>> | undefined;
-  #timer: Timer | undefined;
+  readonly #task: BackgroundTask;
   /** Identifies the current read. A new read supersedes it and continues from its position. */
   #currentRead: Turn | undefined;
 
-  constructor(private readonly options: StandbyImageOptions<Image>) {}
+  constructor(private readonly options: StandbyImageOptions<Image>) {
+    // The run does not await the replay, because a read that was superseded must not delay the next one.
+    this.#task = new BackgroundTask(options, { name: 'coordinator-standby-replay', run: () => void this.#replay() });
+  }
 
   /** Schedules a replay of newly committed records. */
   follow(): void {
-    this.#timer ??= this.options.timers.after(REPLAY_DELAY_MS, () => {
-      this.#timer = undefined;
-      // A replay in progress continues to the new high watermark. Superseding it would discard every slow read.
-      if (this.#currentRead?.isReplaying !== true) void this.#replay();
-    });
+    this.#task.trigger(REPLAY_DELAY_MS);
   }
 
   async #replay(): Promise<void> {
+    // A replay in progress continues to the new high watermark. Superseding it would discard every slow read.
+    if (this.#currentRead?.isReplaying === true) return;
     const turn = { pauseMs: FOLLOWER_PAUSE_MS, isReplaying: true };
     await this.#read(turn, () => this.options.partition.readableEnd('uncommitted'));
     turn.isReplaying = false;
@@ -89,8 +89,7 @@ export class StandbyImage<Image> {
 
   #cancel(): void {
     this.#currentRead = undefined;
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#task.stop();
   }
 
   /** Returns the image to continue from: the current one if it still matches the log, or else the stored one. */

@@ -1,7 +1,7 @@
 import { ByteWriter } from '@milena/bytes';
 import { DEFAULT_LOG_CONFIG, openPartitionLog, type PartitionLog } from '@milena/log-store';
 import { NO_EPOCH, offset, timestampMs, uuidFromBytes, uuidToBytes, ZERO_OFFSET, type KeyedBytes } from '@milena/model';
-import { silentLogger, type StateChange, type StateEntry } from '@milena/platform';
+import { noMeter, silentLogger, type StateChange, type StateEntry } from '@milena/platform';
 import {
   createMemoryDisk,
   createMemoryStateStores,
@@ -69,7 +69,8 @@ class Fixture {
 
   openStore(): CoordinatorStore {
     const { stateStores, time } = this;
-    return new CoordinatorStore({ stateStores, dir: STORE_DIR, logger: silentLogger, timers: time.timers });
+    const { clock, timers } = time;
+    return new CoordinatorStore({ stateStores, dir: STORE_DIR, logger: silentLogger, clock, timers, meter: noMeter });
   }
 
   append(entries: readonly KeyedBytes[]): void {
@@ -125,7 +126,9 @@ class Fixture {
         return replay(image, entries);
       },
       store,
+      clock: time.clock,
       timers: time.timers,
+      meter: noMeter,
       logger: silentLogger,
       after: Promise.resolve(),
     });

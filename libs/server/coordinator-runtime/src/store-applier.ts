@@ -1,5 +1,5 @@
 import type { KeyedBytes } from '@milena/model';
-import type { Logger, Timer, Timers } from '@milena/platform';
+import { BackgroundTask, type Logger, type TaskPlatform } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import { compactPages, needsCompaction } from './compact-pages';
 import type { CoordinatorStore } from './coordinator-store';
@@ -12,12 +12,11 @@ import { encodePages, pageRecords, pagesChecksum } from './store-page';
 /** Delay for batching committed records before they are stored. A restart replays that much of the log very quickly. */
 const APPLY_DELAY_MS = 1000;
 
-export interface StoreApplierOptions<Image> {
+export interface StoreApplierOptions<Image> extends TaskPlatform {
   readonly emptyImage: Image;
   readonly replay: (image: Image, entries: readonly KeyedBytes[]) => Image;
   readonly partition: Pick<Partition, 'topicPartition' | 'topicId' | 'log' | 'readableEnd'>;
   readonly store: CoordinatorStore;
-  readonly timers: Timers;
   readonly logger: Logger;
   /** Resolves when a previous replica of the same partition has been deleted from the store. */
   readonly after: Promise<void>;
@@ -29,26 +28,25 @@ export interface StoreApplierOptions<Image> {
  * unavailable or does not match the log only makes loading slower.
  */
 export class StoreApplier<Image> {
+  readonly #task: BackgroundTask;
   #work: Promise<void>;
-  #timer: Timer | undefined;
   /** The manifest in the store; undefined at first and after any failure, when it must be read and checked again. */
   #manifest: StoreManifest | undefined;
   /** Set when a page was found corrupt or missing, until the stored state has been deleted. */
   #isCorrupt = false;
-  #isClosed = false;
-  readonly #isCancelled = (): boolean => this.#isClosed;
+  readonly #isCancelled = (): boolean => this.#task.isClosed;
 
   constructor(private readonly options: StoreApplierOptions<Image>) {
     this.#work = options.after;
+    this.#task = new BackgroundTask(options, {
+      name: 'coordinator-store-apply',
+      run: () => this.#enqueue(() => this.#apply()),
+    });
   }
 
   /** Schedules storing the records committed since the last call. */
   committed(): void {
-    if (this.#timer !== undefined || this.#isClosed) return;
-    this.#timer = this.options.timers.after(APPLY_DELAY_MS, () => {
-      this.#timer = undefined;
-      void this.#enqueue(() => this.#apply());
-    });
+    this.#task.trigger(APPLY_DELAY_MS);
   }
 
   /**
@@ -67,7 +65,7 @@ export class StoreApplier<Image> {
 
   /** Stops and deletes the partition's stored state, after its replica was removed from this broker. */
   async deleteStoredState(): Promise<void> {
-    this.#stop();
+    this.#task.close();
     await this.#enqueue(async () => {
       await this.options.store.deletePartition(this.#index);
     });
@@ -75,14 +73,8 @@ export class StoreApplier<Image> {
 
   /** Stops the applier. Resolves when the store call in progress has finished. */
   close(): Promise<void> {
-    this.#stop();
+    this.#task.close();
     return this.#work;
-  }
-
-  #stop(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
-    this.#timer = undefined;
   }
 
   get #index(): number {
@@ -95,9 +87,10 @@ export class StoreApplier<Image> {
   }
 
   async #apply(): Promise<void> {
-    if (this.#isClosed) return;
+    if (this.#task.isClosed) return;
     const stored = await this.#usableManifest();
     this.#manifest = stored === 'none' ? await this.#reset() : stored;
+    if (this.#manifest === undefined) return this.#task.fail('the coordinator store is unavailable');
     // A fixed end, so that continuous commits cannot postpone compaction.
     const upTo = this.options.partition.readableEnd('committed');
     while (this.#manifest !== undefined && !this.#isCancelled()) {
@@ -115,7 +108,7 @@ export class StoreApplier<Image> {
     if (from >= upTo) return undefined;
     const hasChanged = watchLog(partition);
     const chunk = await readRecordChunk(partition.log, { from, upTo, isStable: true });
-    if (this.#isClosed) return undefined;
+    if (this.#task.isClosed) return undefined;
     if (hasChanged()) return this.#append(before);
     // The log may have been truncated since the previous chunk.
     if (!isPrefixOfLog(partition.log, before)) return undefined;
@@ -125,6 +118,7 @@ export class StoreApplier<Image> {
         'failed to read records for the coordinator store; retrying when the high watermark advances',
         facts,
       );
+      this.#task.fail(chunk.error.message);
       return undefined;
     }
     const { entries, nextOffset } = chunk.value;
@@ -132,14 +126,18 @@ export class StoreApplier<Image> {
     const records = entries.filter((entry) => 'key' in entry);
     const change = { removed: [], added: encodePages(before.nextPage, records) };
     const after = { ...manifestAfter(before, change), ...positionBefore(partition.log, nextOffset) };
-    return (await store.write(this.#index, change, after)) ? after : undefined;
+    if (await store.write(this.#index, change, after)) return after;
+    this.#task.fail('failed to write to the coordinator store');
+    return undefined;
   }
 
   async #compact(before: StoreManifest): Promise<StoreManifest | undefined> {
     const { store } = this.options;
     const after = await compactPages({ store, partition: this.#index, isCancelled: this.#isCancelled }, before);
+    if (typeof after !== 'string') return after;
     if (after === 'corrupt') this.#foundCorrupt();
-    return typeof after === 'string' ? undefined : after;
+    this.#task.fail(`failed to compact the coordinator store: ${after}`);
+    return undefined;
   }
 
   /** Empties the partition's stored state. Pages without a manifest may be left from an interrupted deletion. */

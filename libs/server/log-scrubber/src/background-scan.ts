@@ -1,5 +1,5 @@
 import { topicPartitionName, type Offset } from '@milena/model';
-import type { Timer } from '@milena/platform';
+import { BackgroundTask } from '@milena/platform';
 import { Throttler, type BrokerDirectory, type Partition } from '@milena/replica-manager';
 import type { CorruptionTracker } from './corruption-tracker';
 import { readScanCheckpoint, writeScanCheckpoint, type ScanProgress } from './scan-checkpoint';
@@ -20,14 +20,13 @@ export interface BackgroundScanOptions extends ScrubberContext {
 export class BackgroundScan {
   readonly #progress = new Map<BrokerDirectory, ScanProgress | undefined>();
   readonly #throttler: Throttler;
-  #timer: Timer | undefined;
-  #running: Promise<void> | undefined;
-  #isClosed = false;
+  readonly #task: BackgroundTask;
 
   constructor(private readonly options: BackgroundScanOptions) {
     const { platform, server, replicas } = options;
     const bytesPerSecondMax = (): number => server().number('log.scrubber.io.max.bytes.per.second');
     this.#throttler = new Throttler({ ...platform, bytesPerSecondMax });
+    this.#task = new BackgroundTask(platform, { name: 'log-scan', run: () => this.#run() });
     for (const directory of replicas.directories.all) {
       this.#progress.set(directory, readScanCheckpoint(platform, directory.path));
     }
@@ -35,25 +34,21 @@ export class BackgroundScan {
 
   /** Plans the next pass. Call it once the partitions are known, and after each change of the configuration. */
   schedule(): void {
-    this.#timer?.cancel();
-    if (!this.#isEnabled() || this.#running !== undefined) return;
-    const { platform, replicas } = this.options;
-    const waitMs = Math.min(SLEEP_MS_MAX, ...replicas.directories.online().map((each) => this.#dueInMs(each)));
-    this.#timer = platform.timers.after(waitMs, () => {
-      this.#running = this.#run();
-    });
+    this.#task.stop();
+    if (!this.#isEnabled()) return;
+    const directories = this.options.replicas.directories.online();
+    this.#task.trigger(Math.min(SLEEP_MS_MAX, ...directories.map((each) => this.#dueInMs(each))));
   }
 
   /** Stops the scan and persists its progress. */
   async close(): Promise<void> {
-    this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#task.close();
     this.#throttler.close();
-    await this.#running;
+    await this.#task.ended();
   }
 
   #isEnabled(): boolean {
-    return !this.#isClosed && this.options.server().boolean('log.scrubber.enable');
+    return !this.#task.isClosed && this.options.server().boolean('log.scrubber.enable');
   }
 
   #dueInMs(directory: BrokerDirectory): number {
@@ -73,7 +68,6 @@ export class BackgroundScan {
     for (const directory of this.options.replicas.directories.online().toSorted((a, b) => rank(a) - rank(b))) {
       if (this.#isEnabled() && this.#dueInMs(directory) === 0) await this.#pass(directory);
     }
-    this.#running = undefined;
     this.schedule();
   }
 
@@ -130,6 +124,7 @@ export class BackgroundScan {
     } else if (scan.error.code === 'KAFKA_STORAGE_ERROR') {
       const fields = { ...partition.topicPartition, segmentBaseOffset: baseOffset, error: scan.error.message };
       platform.logger.warn('failed to scan log segment', fields);
+      this.#task.fail(scan.error.message);
     }
   }
 }

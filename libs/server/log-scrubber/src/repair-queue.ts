@@ -1,6 +1,6 @@
 import type { CopySource, DiscardedRange } from '@milena/log-store';
 import { success, type Offset, type Result } from '@milena/model';
-import { SerialQueue, type Counter, type Timer } from '@milena/platform';
+import { BackgroundTask, SerialQueue, type Counter, type Timer } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import type { CorruptionTracker, TrackedRange } from './corruption-tracker';
 import { isOnline, type ScrubberContext } from './scrubber-context';
@@ -35,16 +35,16 @@ export class RepairQueue {
   readonly #wastedBytes = { current: 0, earlier: 0 };
   /** The wait for the next retry: when it began, and the bytes that the failed attempts before it read. */
   #wait: { readonly sinceMs: number; readonly wastedBytes: number; readonly timer: Timer } | undefined;
-  #running: Promise<void> | undefined;
+  readonly #task: BackgroundTask;
   /** Repairs and discards. Two rewrites of one segment would share their temporary files. */
   readonly #rewrites = new SerialQueue();
-  #isClosed = false;
   readonly #pause = (bytes: number): Promise<boolean> => {
     this.#wastedBytes.current += bytes;
-    return Promise.resolve(!this.#isClosed);
+    return Promise.resolve(!this.#task.isClosed);
   };
 
   constructor(private readonly options: RepairQueueOptions) {
+    this.#task = new BackgroundTask(options.platform, { name: 'log-repair', run: () => this.#run() });
     this.#repaired = options.platform.meter.counter(
       'milena_log_corrupt_ranges_repaired_total',
       'Corrupt ranges in log segments that were repaired from other replicas.',
@@ -77,7 +77,7 @@ export class RepairQueue {
   ): Promise<Result<readonly DiscardedRange[]>> {
     return this.#rewrites.run(async () => {
       const { log } = partition;
-      const pause = (): Promise<boolean> => Promise.resolve(!this.#isClosed);
+      const pause = (): Promise<boolean> => Promise.resolve(!this.#task.isClosed);
       const discarded: DiscardedRange[] = [];
       const bases = new Set(log.integrity.corruptRanges().map((range) => range.segmentBaseOffset));
       for (const base of [...bases].toReversed()) {
@@ -104,16 +104,16 @@ export class RepairQueue {
 
   /** Queues a partition whose derived state is stale after a repair or a discard, even if it has no segment to handle. */
   rebuildState(partition: Partition): void {
-    if (this.#isClosed) return;
+    if (this.#task.isClosed) return;
     if (!this.#queued.has(partition)) this.#queued.set(partition, new Map());
-    this.#running ??= this.#run();
+    void this.#task.runNow();
   }
 
   #enqueue(partition: Partition, base: Offset, needsScan: boolean): void {
-    if (this.#isClosed) return;
+    if (this.#task.isClosed) return;
     const segments = this.#queued.get(partition) ?? new Map<Offset, boolean>();
     this.#queued.set(partition, segments.set(base, needsScan || segments.get(base) === true));
-    this.#running ??= this.#run();
+    void this.#task.runNow();
   }
 
   /** Applies a changed configuration to the wait for the next retry. The time that has passed counts. */
@@ -125,11 +125,11 @@ export class RepairQueue {
 
   /** Cancels the repair in progress and resolves when it has stopped. */
   async close(): Promise<void> {
-    this.#isClosed = true;
+    this.#task.close();
     this.#queued.clear();
     this.#wait?.timer.cancel();
     this.#wait = undefined;
-    await this.#running;
+    await this.#task.ended();
     await this.#rewrites.drained();
   }
 
@@ -145,14 +145,15 @@ export class RepairQueue {
       }
       await this.#rewrites.run(() => this.#rebuildStateIfStale(partition));
       const { integrity } = partition.log;
-      if (integrity.corruptRanges().length > 0 || integrity.hasStaleState) this.#retries.add(partition);
+      if (integrity.corruptRanges().length === 0 && !integrity.hasStaleState) continue;
+      this.#retries.add(partition);
+      this.#task.fail('A log still has corrupt ranges or stale producer state.');
     }
-    this.#running = undefined;
     this.#retryLater();
   }
 
   async #handle(partition: Partition, base: Offset, needsScan: boolean): Promise<void> {
-    if (this.#isClosed || !isOnline(this.options, partition)) return;
+    if (this.#task.isClosed || !isOnline(this.options, partition)) return;
     const { tracker } = this.options;
     const inSegment = (): readonly TrackedRange[] =>
       tracker.rangesOf(partition).filter(({ range }) => range.segmentBaseOffset === base);
@@ -184,7 +185,7 @@ export class RepairQueue {
     const { log, settings, highWatermark, topicPartition } = partition;
     const request = { sources: sourcesOf(partition), isCompacted: settings.isCompacted, highWatermark };
     const outcome = await log.integrity.repair(base, { ...request, pause: this.#pause });
-    if (this.#isClosed || !isOnline(this.options, partition) || log !== partition.log) return;
+    if (this.#task.isClosed || !isOnline(this.options, partition) || log !== partition.log) return;
     if (log.failure !== undefined) return partition.diskFailed(log.failure);
     const left = new Set(tracker.rangesOf(partition));
     const inLog = log.integrity.corruptRanges();
@@ -215,13 +216,13 @@ export class RepairQueue {
 
   async #rebuildStateIfStale(partition: Partition): Promise<void> {
     const { log, settings, highWatermark, topicPartition } = partition;
-    if (this.#isClosed || !isOnline(this.options, partition) || !log.integrity.hasStaleState) return;
+    if (this.#task.isClosed || !isOnline(this.options, partition) || !log.integrity.hasStaleState) return;
     const { platform, replicas } = this.options;
     const request = { isCompacted: settings.isCompacted, highWatermark, pause: this.#pause };
     const outcome = await log.integrity.rebuildDerivedState(request);
     if (!outcome.ok) this.#wastedBytes.earlier += this.#wastedBytes.current;
     this.#wastedBytes.current = 0;
-    if (this.#isClosed || !isOnline(this.options, partition) || log !== partition.log) return;
+    if (this.#task.isClosed || !isOnline(this.options, partition) || log !== partition.log) return;
     if (log.failure !== undefined) return partition.diskFailed(log.failure);
     if (outcome.ok) {
       platform.logger.info('rebuilt producer state and transaction indexes after a repair', { ...topicPartition });
@@ -250,7 +251,7 @@ export class RepairQueue {
   }
 
   #retryLater(): void {
-    if (this.#isClosed || this.#wait !== undefined) return;
+    if (this.#task.isClosed || this.#wait !== undefined) return;
     const wastedBytes = this.#wastedBytes.earlier;
     this.#wastedBytes.earlier = 0;
     if (this.#retries.size === 0 && this.#failedReads.size === 0) return;

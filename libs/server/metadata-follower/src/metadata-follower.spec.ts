@@ -1,6 +1,6 @@
 import { encodeMetadataRecord, type MetadataRecord } from '@milena/metadata';
 import { offset, success, timestampMs, type Uuid } from '@milena/model';
-import { silentLogger } from '@milena/platform';
+import { noMeter, silentLogger } from '@milena/platform';
 import { createRecordingTracer, createVirtualTime, type RecordingTracer } from '@milena/platform/testing';
 import type { CommittedBatch, MetadataLog, MetadataLogListener, MetadataSnapshot } from '@milena/raft-driver';
 import { MetadataFollower, type MetadataFollowerOptions } from './metadata-follower';
@@ -25,7 +25,7 @@ describe('MetadataFollower', () => {
       onLeaderChange() {},
       onCommittedLeaderChange() {},
       onLocalReplayDone: undefined,
-      platform: { clock: time.clock, timers: time.timers, tracer },
+      platform: { clock: time.clock, timers: time.timers, meter: noMeter, tracer },
       metadataLog: log,
       publish: (_, image) => void published.push(Array.from(image.topics(), ({ name }) => name).sort()),
       ...options,

@@ -48,7 +48,7 @@ export interface SnapshotSettings {
 }
 
 export interface MetadataFollowerOptions {
-  readonly platform: Pick<Platform, 'clock' | 'timers' | 'tracer'>;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'meter' | 'tracer'>;
   readonly metadataLog: Pick<MetadataLog, 'subscribe'>;
   /**
    * Nothing is published before a record for which this is true; then everything up to it is published as one delta.

@@ -2,7 +2,7 @@ import type { Plain } from '@milena/cluster-protocol';
 import type { MetadataDelta, MetadataImage, MirrorLink, MirrorPromotion } from '@milena/metadata';
 import type { SyncProblem } from '@milena/mirror';
 import { failure, success, type Result, type Uuid } from '@milena/model';
-import { Waiters } from '@milena/platform';
+import { BackgroundTask } from '@milena/platform';
 import type * as Rpc from '@milena/proto/broker/broker_mirror_coordinator';
 import type { CoordinatorContext } from './coordinator-context';
 import { compareOffsets } from './groups/compare-offsets';
@@ -25,8 +25,9 @@ export class LinkWorker {
   /** When the link last became this broker's, or was resumed, in milliseconds since 1970. */
   syncingSinceMs: number;
   readonly #promotions = new Map<Uuid, Promotion>();
-  readonly #stopping = new AbortController();
-  readonly #changes = new Waiters();
+  readonly #task: BackgroundTask;
+  /** Whether the last round has reached the source. */
+  #reached: Result<void> = success(undefined);
   #nextRoundMs = -Infinity;
   #comparisonCount = 0;
 
@@ -36,7 +37,8 @@ export class LinkWorker {
   ) {
     this.rounds = new LinkRounds(context, link.name);
     this.syncingSinceMs = context.platform.clock.wallMs();
-    void this.#run();
+    this.#task = new BackgroundTask(context.platform, { name: 'mirror-link-sync', run: () => this.#run() });
+    this.#task.trigger();
   }
 
   apply(link: MirrorLink, delta: MetadataDelta, image: MetadataImage): void {
@@ -45,7 +47,7 @@ export class LinkWorker {
     this.link = link;
     if (hasChanged) this.#nextRoundMs = -Infinity;
     if (hasChanged || [...delta.changedMirrorTopics].some((id) => image.mirrorTopic(id)?.state === 'promoting'))
-      this.#changes.wake();
+      this.#task.trigger();
   }
 
   status(includesSourceEnds: boolean): Plain<Rpc.MirrorLinkStatus> {
@@ -101,41 +103,36 @@ export class LinkWorker {
   }
 
   close(): void {
-    this.#stopping.abort();
-    this.#changes.expire();
+    this.#task.close();
     for (const promotion of this.#promotions.values()) promotion.close();
     this.#promotions.clear();
   }
 
+  /** Runs a round if one is due, and advances the promotions. */
   async #run(): Promise<void> {
     const { platform, server } = this.context;
-    const { signal } = this.#stopping;
-    let reached: Result<void> = success(undefined);
-    // The worker is created while the broker applies metadata.
-    await this.#changes.wait(platform.timers, 0);
-    while (!signal.aborted) {
-      this.#updatePromotions();
-      if (platform.clock.monotonicMs() >= this.#nextRoundMs) {
-        const { version } = this.link;
-        reached = await this.rounds.run(this.#round());
-        if (this.link.version === version)
-          this.#nextRoundMs = platform.clock.monotonicMs() + server().number('mirror.sync.interval.ms');
-      }
-      const checkedAtMs = platform.clock.monotonicMs();
-      for (const promotion of this.#promotions.values()) {
-        // Otherwise each promotion would wait for the same timeout.
-        const advanced = reached.ok
-          ? await this.#withSource((round) => promotion.advance(round).then(success))
-          : reached;
-        if (!advanced.ok)
-          promotion.waitFor({ waitingFor: 'sync', message: `Cannot reach the source: ${advanced.error.message}` });
-      }
-      if (signal.aborted) break;
-      this.#updatePromotions();
-      const nowMs = platform.clock.monotonicMs();
-      const untilCheckMs = this.#promotions.size > 0 ? Math.max(PROMOTION_CHECK_MS, nowMs - checkedAtMs) : Infinity;
-      await this.#changes.wait(platform.timers, Math.max(0, Math.min(this.#nextRoundMs - nowMs, untilCheckMs)));
+    this.#updatePromotions();
+    if (platform.clock.monotonicMs() >= this.#nextRoundMs) {
+      const { version } = this.link;
+      this.#reached = await this.rounds.run(this.#round());
+      if (!this.#reached.ok) this.#task.fail(this.#reached.error.message);
+      if (this.link.version === version)
+        this.#nextRoundMs = platform.clock.monotonicMs() + server().number('mirror.sync.interval.ms');
     }
+    const checkedAtMs = platform.clock.monotonicMs();
+    for (const promotion of this.#promotions.values()) {
+      // Otherwise each promotion would wait for the same timeout.
+      const advanced = this.#reached.ok
+        ? await this.#withSource((round) => promotion.advance(round).then(success))
+        : this.#reached;
+      if (!advanced.ok)
+        promotion.waitFor({ waitingFor: 'sync', message: `Cannot reach the source: ${advanced.error.message}` });
+    }
+    if (this.#task.isClosed) return;
+    this.#updatePromotions();
+    const nowMs = platform.clock.monotonicMs();
+    const untilCheckMs = this.#promotions.size > 0 ? Math.max(PROMOTION_CHECK_MS, nowMs - checkedAtMs) : Infinity;
+    this.#task.trigger(Math.min(this.#nextRoundMs - nowMs, untilCheckMs));
   }
 
   #updatePromotions(): void {
@@ -155,7 +152,7 @@ export class LinkWorker {
   }
 
   #round(): LocalRound {
-    return { ...this.context, link: this.link, signal: this.#stopping.signal, trace: undefined, warn: () => undefined };
+    return { ...this.context, link: this.link, signal: this.#task.signal, trace: undefined, warn: () => undefined };
   }
 
   #withSource<T>(work: (round: Round) => Promise<Result<T>>): Promise<Result<T>> {

@@ -1,6 +1,6 @@
 import type { MetadataImage, MirrorTopic } from '@milena/metadata';
 import { addOffset, minOffset, NO_OFFSET, type Offset, type Uuid } from '@milena/model';
-import { DiskError, type Timer, type Timers } from '@milena/platform';
+import { BackgroundTask, DiskError, type TaskPlatform } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import type { MirrorReporter } from './mirror-reporter';
 import { mirroredEnd } from './mirrored-end';
@@ -8,7 +8,7 @@ import { mirroredEnd } from './mirrored-end';
 const CHECK_INTERVAL_MS = 250;
 
 export interface CutoverReporterOptions {
-  readonly timers: Timers;
+  readonly platform: TaskPlatform;
   readonly reporter: MirrorReporter;
   readonly partition: (topicId: Uuid, index: number) => Partition | undefined;
 }
@@ -20,29 +20,27 @@ export interface CutoverReporterOptions {
 export class CutoverReporter {
   /** The topics that may have a partition with an estimate, which this broker may come to lead. */
   readonly #topicIds = new Set<Uuid>();
+  readonly #task: BackgroundTask;
   #image: MetadataImage | undefined;
-  #timer: Timer | undefined;
 
-  constructor(private readonly options: CutoverReporterOptions) {}
+  constructor(private readonly options: CutoverReporterOptions) {
+    this.#task = new BackgroundTask(options.platform, { name: 'mirror-cutover-report', run: () => this.#report() });
+  }
 
   apply(changedTopicIds: Iterable<Uuid>, image: MetadataImage): void {
     this.#image = image;
     for (const id of changedTopicIds)
       if (image.mirrorTopic(id)?.firstWritableEpoch !== undefined) this.#topicIds.add(id);
-    this.#schedule();
+    if (this.#topicIds.size > 0) this.#task.trigger(CHECK_INTERVAL_MS);
   }
 
   close(): void {
-    this.#timer?.cancel();
+    this.#task.close();
   }
 
-  #schedule(): void {
-    if (this.#topicIds.size === 0) return;
-    this.#timer ??= this.options.timers.after(CHECK_INTERVAL_MS, () => {
-      this.#timer = undefined;
-      for (const id of this.#topicIds) if (!this.#reportTopic(id)) this.#topicIds.delete(id);
-      this.#schedule();
-    });
+  #report(): void {
+    for (const id of this.#topicIds) if (!this.#reportTopic(id)) this.#topicIds.delete(id);
+    if (this.#topicIds.size > 0) this.#task.trigger(CHECK_INTERVAL_MS);
   }
 
   /** Returns whether the topic still has an estimate. A report that fails is thus repeated. */

@@ -17,7 +17,7 @@ export function fetchSettings(server: ServerConfig) {
 
 /** What the fetchers of all links of a broker share. */
 export interface FetcherContext {
-  readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger' | 'compressor'>;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'meter' | 'logger' | 'compressor'>;
   readonly settings: ReturnType<typeof fetchSettings>;
   readonly sources: SourceClients;
   readonly reporter: MirrorReporter;

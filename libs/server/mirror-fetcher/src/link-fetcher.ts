@@ -66,6 +66,7 @@ export class LinkFetcher implements LinkContext {
 
   close(): void {
     for (const mirrored of this.#partitions.keys()) this.remove(mirrored);
+    for (const fetcher of this.#brokers.values()) fetcher.close();
     this.#timer.close();
     this.#throttler.close();
   }

@@ -52,7 +52,7 @@ export class MirrorFetchers implements BrokerModule {
     });
     const reporter = new MirrorReporter(options);
     this.#context = { platform, settings: fetchSettings(config.server), sources, reporter, failureWarning };
-    this.#cutovers = new CutoverReporter({ timers: platform.timers, reporter, partition: options.partition });
+    this.#cutovers = new CutoverReporter({ platform, reporter, partition: options.partition });
     leaders.watch({ began: (leader) => this.#update(leader), ended: (leader) => this.#remove(leader) });
     registerMirrorMetrics(platform.meter, {
       image: () => this.#image,

@@ -1,7 +1,7 @@
 import { responseResult, type BrokerConnection } from '@milena/kafka-client';
 import { fetch, metadata } from '@milena/kafka-protocol';
 import { failure, offset, success, type Endpoint, type Failure, type Result } from '@milena/model';
-import { TimeSlicer } from '@milena/platform';
+import { BackgroundTask, TimeSlicer } from '@milena/platform';
 import { applyFetched } from './apply-fetched';
 import type { LinkContext } from './link-context';
 import { lookUpOffsets } from './look-up-offsets';
@@ -36,9 +36,9 @@ export class SourceBrokerFetcher {
   /** Least recently served first, so that a source without fetch sessions starves no partition. */
   readonly #partitions = new Set<MirroredPartition>();
   readonly #session: SourceFetchSession;
+  readonly #task: BackgroundTask;
   /** Shrinks after a timeout, so that a slow network still completes responses. */
   #responseBytesMax = Infinity;
-  #isRunning = false;
   #isLookingUp = false;
 
   constructor(
@@ -46,36 +46,39 @@ export class SourceBrokerFetcher {
     private readonly endpoint: Endpoint,
   ) {
     this.#session = new SourceFetchSession(Math.ceil(link.context.settings.bytesMax * PARTITION_SHARE));
+    this.#task = new BackgroundTask(link.context.platform, {
+      name: 'mirror-fetch',
+      run: () => (this.#partitions.size > 0 ? this.#run() : undefined),
+    });
   }
 
   get isRunning(): boolean {
-    return this.#isRunning;
+    return this.#task.isBusy;
   }
 
   add(mirrored: MirroredPartition): void {
     this.#partitions.add(mirrored);
-    if (!this.#isRunning) void this.#run();
+    // Not at once, because the partitions of one lookup are added one by one.
+    if (!this.#task.isBusy) this.#task.trigger();
   }
 
   remove(mirrored: MirroredPartition): void {
     this.#partitions.delete(mirrored);
   }
 
+  close(): void {
+    this.#task.close();
+  }
+
   async #run(): Promise<void> {
     const { platform, settings } = this.link.context;
-    this.#isRunning = true;
-    // The partitions of one lookup are added one by one.
-    await this.link.sleep(0);
-    while (this.#partitions.size > 0) {
-      const startMs = platform.clock.monotonicMs();
-      const { bytes, throttleTimeMs, hasBacklog } = await this.#fetchOnce();
-      // Not in #fetchOnce, which would retain the response for as long as the source throttles.
-      await this.link.throttle(bytes, throttleTimeMs);
-      const restMs = startMs + settings.intervalMs - platform.clock.monotonicMs();
-      // A fetch for every produced batch would cost both clusters far more CPU than the bytes do.
-      await this.link.sleep(hasBacklog ? 0 : Math.max(0, restMs));
-    }
-    this.#isRunning = false;
+    const startMs = platform.clock.monotonicMs();
+    const { bytes, throttleTimeMs, hasBacklog } = await this.#fetchOnce();
+    // Not in #fetchOnce, which would retain the response for as long as the source throttles.
+    await this.link.throttle(bytes, throttleTimeMs);
+    const restMs = startMs + settings.intervalMs - platform.clock.monotonicMs();
+    // A fetch for every produced batch would cost both clusters far more CPU than the bytes do.
+    this.#task.trigger(hasBacklog ? 0 : Math.max(0, restMs));
   }
 
   /** `hasBacklog` is true if records were appended, and the source has more. */
@@ -91,6 +94,7 @@ export class SourceBrokerFetcher {
     const times = { sentMs, receivedMs: clock.monotonicMs() };
     this.#adaptSize(request.maxBytes, times.receivedMs - sentMs);
     if (!fetched.ok) {
+      this.#task.fail(fetched.error.message);
       this.#session.reset();
       const isSessionLost = request.sessionEpoch > 0 && fetched.error.code.includes('FETCH_SESSION');
       if (!isSessionLost) for (const entry of this.#session.entries()) this.#fail(entry, fetched.error);

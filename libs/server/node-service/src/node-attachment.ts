@@ -1,17 +1,17 @@
 import { nodeRelayRpcs, outcomeToWire, type Plain } from '@milena/cluster-protocol';
 import { endpointText, failure, success, type Endpoint, type Result } from '@milena/model';
-import type { Channel, ChannelStream, Connector, Platform, Timer } from '@milena/platform';
+import { BackgroundTask, type Channel, type ChannelStream, type Connector, type Platform } from '@milena/platform';
 import type { CallNodeResponse } from '@milena/proto/node/call_node';
 import type { LocalNode } from './local-node';
 
-const BACKOFF_MS = { min: 100, max: 5_000 };
+const BACKOFF = { initialMs: 100, maxMs: 5_000 };
 /** A controller accepts messages of 4 MiB or more. A larger one would end the stream. */
 const RESPONSE_BYTES_MAX = 3 * 1024 * 1024;
 const NO_BYTES = new Uint8Array();
 
 export interface NodeAttachmentOptions {
   readonly node: LocalNode;
-  readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger' | 'meter'>;
   readonly connector: Connector;
   /** Returns the controllers to try, in turn. */
   readonly controllers: () => readonly Endpoint[];
@@ -21,34 +21,48 @@ export interface NodeAttachmentOptions {
 
 /** Makes a node without an internal listener reachable: keeps a stream open to one controller, which relays calls. */
 export class NodeAttachment {
+  readonly #task: BackgroundTask;
   #channel: Channel | undefined;
-  #timer: Timer | undefined;
   #attempts = 0;
-  #backoffMs = BACKOFF_MS.min;
-  #isStopped = false;
 
-  constructor(private readonly options: NodeAttachmentOptions) {}
+  constructor(private readonly options: NodeAttachmentOptions) {
+    const run = (): Promise<void> => this.#attach();
+    this.#task = new BackgroundTask(options.platform, { name: 'node-attachment', backoff: BACKOFF, run });
+  }
 
   start(): void {
-    if (this.#isStopped) return;
-    const { node, platform, connector, registryAddress } = this.options;
+    void this.#task.runNow();
+  }
+
+  stop(): void {
+    this.#task.close();
+    this.#channel?.close();
+  }
+
+  /** Attaches to the next controller. The run lasts as long as the stream, and fails when that closes. */
+  async #attach(): Promise<void> {
+    const { platform, connector } = this.options;
     const controllers = this.options.controllers();
     const endpoint = controllers[this.#attempts++ % controllers.length];
-    if (endpoint === undefined) return this.#retry();
+    if (endpoint === undefined) return this.#task.fail('no controller is known');
     const startMs = platform.clock.monotonicMs();
     const channel = connector.connect(endpoint, 'node');
     this.#channel = channel;
+    const reason = await new Promise<string | undefined>((resolve) => this.#openStream(channel, resolve));
+    channel.close();
+    platform.logger.debug('node service detached', { controller: endpointText(endpoint), reason });
+    this.#task.fail(reason ?? 'the controller closed the stream');
+    if (platform.clock.monotonicMs() - startMs <= 2 * BACKOFF.maxMs) return;
+    // A stream that has lasted resets the backoff.
+    this.#task.stop();
+    this.#task.trigger(BACKOFF.initialMs);
+  }
+
+  #openStream(channel: Channel, onClosed: (reason: string | undefined) => void): void {
+    const { node, registryAddress } = this.options;
     const stream = channel.openStream(nodeRelayRpcs.attachNode.method, {
       onMessage: (bytes) => this.#serve(stream, bytes),
-      onClosed: (problem) => {
-        channel.close();
-        platform.logger.debug('node service detached', {
-          controller: endpointText(endpoint),
-          reason: problem?.message,
-        });
-        if (platform.clock.monotonicMs() - startMs > 2 * BACKOFF_MS.max) this.#backoffMs = BACKOFF_MS.min;
-        this.#retry();
-      },
+      onClosed: (problem) => onClosed(problem?.message),
     });
     stream.send(
       nodeRelayRpcs.attachNode.encodeRequest({
@@ -57,18 +71,6 @@ export class NodeAttachment {
         ...resultFields(success({ response: NO_BYTES })),
       }),
     );
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    this.#timer?.cancel();
-    this.#channel?.close();
-  }
-
-  #retry(): void {
-    if (this.#isStopped) return;
-    this.#timer = this.options.platform.timers.after(this.#backoffMs, () => this.start());
-    this.#backoffMs = Math.min(2 * this.#backoffMs, BACKOFF_MS.max);
   }
 
   #serve(stream: ChannelStream, bytes: Uint8Array): void {

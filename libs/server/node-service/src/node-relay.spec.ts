@@ -1,6 +1,6 @@
 import { nodeRelayRpcs, nodeRpcs, type Rpc } from '@milena/cluster-protocol';
 import { success, type LogLevel } from '@milena/model';
-import { silentLogger } from '@milena/platform';
+import { noMeter, silentLogger } from '@milena/platform';
 import { createMemoryNetwork, createVirtualTime } from '@milena/platform/testing';
 import { LocalNode, NodeAttachment, NodeRelay } from './index';
 
@@ -42,7 +42,7 @@ async function cluster() {
   const shim = localNode(7, 'zookeeper');
   const attachment = new NodeAttachment({
     node: shim,
-    platform: { ...time, logger: silentLogger },
+    platform: { ...time, logger: silentLogger, meter: noMeter },
     connector: network.join('shim').connector,
     controllers: () => [endpoint(1), endpoint(2)],
   });

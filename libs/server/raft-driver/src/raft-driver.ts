@@ -272,14 +272,22 @@ class Driver implements RaftDriver {
   async #openMark(dir: string): Promise<CommittedMark | undefined> {
     const { platform, role } = this.#options;
     if (role === 'observer') return undefined;
-    const { disk, timers } = platform;
-    return CommittedMark.open({ disk, timers, dir, onFatal: (error) => this.#fail(error), syncLog: undefined });
+    const { disk, clock, timers, meter } = platform;
+    return CommittedMark.open({
+      disk,
+      clock,
+      timers,
+      meter,
+      dir,
+      onFatal: (error) => this.#fail(error),
+      syncLog: undefined,
+    });
   }
 
   #openObserverMark(dir: string, log: PartitionLog): Promise<CommittedMark> {
-    const { disk, timers } = this.#options.platform;
+    const { disk, clock, timers, meter } = this.#options.platform;
     const onFatal = (error: unknown): void => this.#fail(error);
-    return openObserverMark({ disk, timers, dir, onFatal, syncLog: () => log.flush() }, log.logEndOffset);
+    return openObserverMark({ disk, clock, timers, meter, dir, onFatal, syncLog: () => log.flush() }, log.logEndOffset);
   }
 
   /**

@@ -23,7 +23,7 @@ import { createMetadataRaftLog } from './log/metadata-raft-log';
 import type { MetadataLogListener, QuorumDescription, ReplicaIdentity } from './metadata-log';
 import { LeaderContact } from './peers/leader-contact';
 import { createRaftClient, type RaftClient } from './peers/raft-client';
-import { VoterConnections } from './peers/voter-connections';
+import { createVoterConnections } from './peers/voter-connections';
 import { quorumDescription } from './quorum-description';
 import { RaftMetrics } from './raft-metrics';
 import { raftOfDriver } from './raft-of-driver';
@@ -85,7 +85,7 @@ class Pump implements RaftPump {
   readonly #timer;
   readonly #client;
   readonly #snapshots: SnapshotManager;
-  readonly #connections: VoterConnections;
+  readonly #connections;
   readonly #contact: LeaderContact;
   readonly #logId: LogId;
   readonly #metrics: RaftMetrics;
@@ -131,8 +131,8 @@ class Pump implements RaftPump {
     this.#flush = this.#mergeFlushes();
     this.#timer = createTickTimer({ clock, timers }, () => this.#input(() => this.#raft.tick()));
     this.#client = this.#callPeers();
-    this.#connections = new VoterConnections({
-      timers,
+    this.#connections = createVoterConnections({
+      platform: driver.platform,
       others: () => this.#otherVoters(),
       greet: (voters) => this.#client.greet(driver.clusterId, voters),
     });
@@ -161,7 +161,7 @@ class Pump implements RaftPump {
   start(): void {
     this.#input(() => this.#raft.start());
     this.#snapshots.start();
-    this.#connections.start();
+    void this.#connections.runNow();
     const { nodeId, directoryId, role, platform } = this.#options.driver;
     const { voters } = this.#raft;
     if (role === 'observer' || voters.includes({ id: nodeId, directoryId })) return;

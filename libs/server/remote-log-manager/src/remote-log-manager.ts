@@ -4,12 +4,12 @@ import type { RemoteLogClient } from '@milena/controller-client';
 import { storeGeneration, type MetadataDelta, type MetadataImage } from '@milena/metadata';
 import { failure, success, type RemoteLogState, type Result, type TopicPartition, type Uuid } from '@milena/model';
 import {
+  BackgroundTask,
   ConcurrencyLimiter,
   RateLimitedWarning,
   Waiters,
   type ObjectStore,
   type Platform,
-  type Timer,
 } from '@milena/platform';
 import { hasSegments, retryingStore } from '@milena/remote-log';
 import type {
@@ -82,7 +82,7 @@ export class RemoteLogManager implements BrokerModule, RemoteLogs, RemoteLogStat
   readonly #deletedTopics: DeletedTopics;
   readonly #unknown: UnknownPartitions;
   readonly #restarts = new ConcurrencyLimiter(() => RESTARTS_MAX);
-  #timer: Timer | undefined;
+  readonly #task: BackgroundTask;
 
   constructor(private readonly options: RemoteLogManagerOptions) {
     const {
@@ -136,6 +136,7 @@ export class RemoteLogManager implements BrokerModule, RemoteLogs, RemoteLogStat
       warnings: createWarnings(platform),
     };
     this.#leaders = new RemoteLogLeaders(this.#context);
+    this.#task = new BackgroundTask(platform, { name: 'remote-log-manager', run: () => this.#tick() });
     this.#registerGauges();
   }
 
@@ -146,7 +147,7 @@ export class RemoteLogManager implements BrokerModule, RemoteLogs, RemoteLogStat
   async start(ready: Promise<void>): Promise<void> {
     await ready;
     const { platform } = this.options;
-    this.#tick();
+    void this.#task.runNow();
     const checked = new Waiters();
     void this.ownership.check().then(() => checked.wake());
     await checked.wait(platform.timers, START_WAIT_MS);
@@ -155,7 +156,8 @@ export class RemoteLogManager implements BrokerModule, RemoteLogs, RemoteLogStat
   }
 
   apply(delta: MetadataDelta): void {
-    if (this.#timer === undefined) return;
+    // From the start to the close, the next tick is always scheduled.
+    if (!this.#task.isBusy) return;
     this.ownership.apply(delta);
     const { generation, isRetentionPaused } = delta.base.remoteStorage ?? {};
     const storage = this.options.image().remoteStorage;
@@ -174,7 +176,7 @@ export class RemoteLogManager implements BrokerModule, RemoteLogs, RemoteLogStat
   /** Cancels all requests. Objects of an upload in progress remain until the next leader finds them. */
   close(): void {
     this.#abort.abort();
-    this.#timer?.cancel();
+    this.#task.close();
     this.#leaders.close();
     this.#context.throttle.close();
   }
@@ -299,9 +301,8 @@ export class RemoteLogManager implements BrokerModule, RemoteLogs, RemoteLogStat
   }
 
   #tick(): void {
-    if (this.#abort.signal.aborted) return;
-    const { platform, image } = this.options;
-    this.#timer = platform.timers.after(this.#context.taskIntervalMs, () => this.#tick());
+    const { image } = this.options;
+    this.#task.trigger(this.#context.taskIntervalMs);
     this.#pollAll();
     this.#context.traffic.retainTopics((topic) => image().topicByName(topic) !== undefined);
     void this.#context.deleter.deleteDue();

@@ -140,7 +140,7 @@ export class BrokerReplicas implements ReplicaManager {
     this.mirrors = new MirrorLeaders(this.#hosted);
     this.logs = createReplicaLogs(this.#hosted);
     const topicExists = (topic: string): boolean => image().topicByName(topic) !== undefined;
-    this.throughput = new ThroughputSampler({ clock, timers, traffic: this.#traffic, topicExists });
+    this.throughput = new ThroughputSampler({ clock, timers, meter, traffic: this.#traffic, topicExists });
     this.#queries = new PartitionQueries(this.#hosted, { clock, compressor, remoteReads });
     this.#pendingAcks = new ProducePurgatory(platform, limits.pendingProduceMax);
     const isAlive = (brokerId: number): boolean => image().broker(brokerId)?.fenced === false;
@@ -152,7 +152,8 @@ export class BrokerReplicas implements ReplicaManager {
     };
     this.#followers = new FollowerSessions(new Purgatory(platform, limits.parkedFetchMax));
     const reserveBytes = server.number('log.dir.reserve.bytes');
-    const diskSpace = { disk, timers, logger, reserveBytes, onFull: () => this.#maintenance.expire() };
+    const onFull = () => this.#maintenance.expire();
+    const diskSpace = { disk, clock, timers, meter, logger, reserveBytes, onFull };
     const directories = options.logDirectories.map((opened) => new BrokerDirectory(opened, diskSpace));
     this.directories = new BrokerDirectories(directories, options.unopenedDirectories);
     const together = <T>(work: () => T): T => this.#deferFetchCompletion(work);
@@ -168,6 +169,7 @@ export class BrokerReplicas implements ReplicaManager {
     this.#cleaner = new LogCleaner({
       clock,
       timers,
+      meter,
       random,
       compressor,
       logger,
@@ -322,11 +324,12 @@ export class BrokerReplicas implements ReplicaManager {
   }
 
   #createMaintenance(): LogMaintenance {
-    const { clock, timers, logger } = this.options.platform;
+    const { clock, timers, meter, logger } = this.options.platform;
     const { server } = this.options.config;
     return new LogMaintenance({
       clock,
       timers,
+      meter,
       logger,
       hosted: this.#hosted,
       directories: this.directories,
@@ -396,7 +399,7 @@ export class BrokerReplicas implements ReplicaManager {
   #createAssignment(): PartitionAssignment {
     const { platform, config, image, onDirectoryFailed } = this.options;
     const { nodeId, server } = config;
-    const { clock, timers, logger } = platform;
+    const { clock, timers, meter, logger } = platform;
     const isEligible = (brokerId: number, brokerEpoch: number): boolean => {
       const broker = image().broker(brokerId);
       return isActiveBroker(broker) && broker?.epoch === brokerEpoch;
@@ -423,6 +426,7 @@ export class BrokerReplicas implements ReplicaManager {
         remoteReader: this.options.remoteReads?.reader,
         clock,
         timers,
+        meter,
         logger,
         eventsOf: (partition) => this.#eventsOf(partition),
       },

@@ -1,5 +1,5 @@
 import type { CheckpointedOffset } from '@milena/log-store';
-import type { Clock, Logger, Timer, Timers } from '@milena/platform';
+import { BackgroundTask, type Logger, type TaskPlatform } from '@milena/platform';
 import type { BrokerDirectories } from './log-dirs/broker-directories';
 import type { HostedPartitions } from './partition/hosted-partitions';
 import type { Partition } from './partition/partition';
@@ -7,11 +7,9 @@ import type { Partition } from './partition/partition';
 /** Interval between `flush.ms` checks: `needed` if any partition sets `flush.ms`, otherwise `needless`. */
 const FLUSH_SWEEP_MS = { needed: 250, needless: 2_000 } as const;
 
-export interface LogMaintenanceOptions {
+export interface LogMaintenanceOptions extends TaskPlatform {
   readonly hosted: HostedPartitions;
   readonly directories: BrokerDirectories;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly logger: Logger;
   /** Interval between high watermark checkpoints. 0 or less disables the periodic checkpoint. */
   readonly highWatermarkCheckpointMs: number;
@@ -22,25 +20,34 @@ export interface LogMaintenanceOptions {
 
 /** Runs a broker's periodic tasks: high watermark checkpoints, `flush.ms` fsyncs, retention and ISR shrinking. */
 export class LogMaintenance {
-  readonly #timers = new Map<string, Timer>();
+  readonly #checkpoint: BackgroundTask;
+  readonly #retention: BackgroundTask;
+  readonly #isrShrink: BackgroundTask;
+  readonly #flush: BackgroundTask;
   /** For partitions with `flush.ms`: when a check first found unsynced records. */
   readonly #unsyncedSinceMs = new WeakMap<Partition, number>();
-  #isClosed = false;
 
-  constructor(private readonly options: LogMaintenanceOptions) {}
+  constructor(private readonly options: LogMaintenanceOptions) {
+    const every = (intervalMs: number, name: string, run: () => void): BackgroundTask =>
+      new BackgroundTask(options, { name, run, intervalMs });
+    // The run does not await the writes, so that a stalled disk does not stop the checkpoints of the disks before it.
+    const checkpoint = (): void => void this.checkpointHighWatermarks();
+    this.#checkpoint = every(options.highWatermarkCheckpointMs, 'high-watermark-checkpoint', checkpoint);
+    this.#retention = every(options.retentionCheckMs, 'log-retention', () => this.expire());
+    this.#isrShrink = every(options.inSyncCheckMs, 'isr-shrink', () => this.#maybeShrinkIsrs());
+    this.#flush = new BackgroundTask(options, { name: 'log-flush', run: () => this.#flushByAge() });
+  }
 
   start(): void {
     const { highWatermarkCheckpointMs, retentionCheckMs, inSyncCheckMs } = this.options;
-    if (highWatermarkCheckpointMs > 0)
-      this.#every('high watermarks', highWatermarkCheckpointMs, () => void this.checkpointHighWatermarks());
-    this.#every('retention', retentionCheckMs, () => this.expire());
-    this.#every('isr', inSyncCheckMs, () => this.#maybeShrinkIsrs());
-    this.#flushByAgeAfter(FLUSH_SWEEP_MS.needed);
+    if (highWatermarkCheckpointMs > 0) this.#checkpoint.trigger(highWatermarkCheckpointMs);
+    this.#retention.trigger(retentionCheckMs);
+    this.#isrShrink.trigger(inSyncCheckMs);
+    this.#flush.trigger(FLUSH_SWEEP_MS.needed);
   }
 
   close(): void {
-    this.#isClosed = true;
-    for (const timer of this.#timers.values()) timer.cancel();
+    for (const task of [this.#checkpoint, this.#retention, this.#isrShrink, this.#flush]) task.close();
   }
 
   /**
@@ -61,15 +68,6 @@ export class LogMaintenance {
     }
   }
 
-  #every(name: string, intervalMs: number, work: () => void): void {
-    const timer = this.options.timers.after(intervalMs, () => {
-      if (this.#isClosed) return;
-      work();
-      this.#every(name, intervalMs, work);
-    });
-    this.#timers.set(name, timer);
-  }
-
   /** Deletes the segments that exceed their retention limits, expires producer ids, and retries aborts. */
   expire(): void {
     const { clock, hosted, logger } = this.options;
@@ -88,6 +86,7 @@ export class LogMaintenance {
         log.expireProducers(now);
         partition.asLeader.abortMirroredTransactions();
       } catch (error) {
+        this.#retention.fail(String(error));
         logger.error('failed to apply log retention; retrying at the next retention check', {
           ...topicPartition,
           error,
@@ -98,14 +97,6 @@ export class LogMaintenance {
 
   #maybeShrinkIsrs(): void {
     for (const partition of this.options.hosted.all()) partition.asLeader.maybeShrinkIsr();
-  }
-
-  #flushByAgeAfter(delayMs: number): void {
-    if (!this.#isClosed)
-      this.#timers.set(
-        'flush',
-        this.options.timers.after(delayMs, () => this.#flushByAge()),
-      );
   }
 
   #flushByAge(): void {
@@ -126,6 +117,6 @@ export class LogMaintenance {
         log.flush().catch((error: unknown) => partition.diskFailed(error));
       }
     }
-    this.#flushByAgeAfter(nextMs);
+    this.#flush.trigger(nextMs);
   }
 }

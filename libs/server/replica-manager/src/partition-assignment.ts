@@ -67,6 +67,7 @@ export interface PartitionAssignmentOptions {
     | 'remoteReader'
     | 'clock'
     | 'timers'
+    | 'meter'
     | 'logger'
     | 'eventsOf'
   >;

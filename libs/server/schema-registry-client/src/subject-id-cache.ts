@@ -1,6 +1,6 @@
 import { registryRpcs } from '@milena/cluster-protocol';
 import { failure, LruCache, success, type Result, type SchemaIdOrGuid } from '@milena/model';
-import { RateLimitedWarning, type Counter, type Platform, type Timer } from '@milena/platform';
+import { BackgroundTask, RateLimitedWarning, type Counter, type Platform } from '@milena/platform';
 import type { RegistryChannel } from './registry-channel';
 
 /** The most ids and GUIDs in the cache, in which a subject counts as one more. They take about 15 MiB. */
@@ -38,8 +38,7 @@ export class SubjectIdCache {
   readonly #queued = new Map<string, Set<Waiter>>();
   readonly #calls: Readonly<Record<'success' | 'failure', Counter>>;
   readonly #warning: RateLimitedWarning;
-  #state: 'idle' | 'busy' | 'closed' = 'idle';
-  #backoff: Timer | undefined;
+  readonly #task: BackgroundTask;
 
   constructor(private readonly options: SubjectIdCacheOptions) {
     const { meter, logger, clock } = options.platform;
@@ -53,6 +52,10 @@ export class SubjectIdCache {
       message: 'failed to look up schema ids in the schema registry',
       linesMax: 1,
       intervalMs: 60_000,
+    });
+    this.#task = new BackgroundTask(options.platform, {
+      name: 'schema-id-lookup',
+      run: () => (this.#queued.size > 0 ? this.#call() : undefined),
     });
   }
 
@@ -70,7 +73,7 @@ export class SubjectIdCache {
   /** Resolves to a set that has every id that was registered before this call, or to why the registry is unavailable. */
   lookUp(subject: string): Promise<Result<ReadonlySet<SchemaIdOrGuid>>> {
     const { platform, timeoutMs } = this.options;
-    if (this.#state === 'closed') return Promise.resolve(stopping());
+    if (this.#task.isClosed) return Promise.resolve(stopping());
     return new Promise((resolve) => {
       const timer = platform.timers.after(timeoutMs, () => {
         this.#queued.get(subject)?.delete(waiter);
@@ -86,8 +89,7 @@ export class SubjectIdCache {
 
   /** Fails all lookups, and closes the channel. */
   close(): void {
-    this.#state = 'closed';
-    this.#backoff?.cancel();
+    this.#task.close();
     this.options.channel.close();
     for (const waiters of this.#queued.values()) for (const waiter of waiters) waiter(stopping());
     this.#queued.clear();
@@ -97,19 +99,21 @@ export class SubjectIdCache {
     const waiters = this.#queued.get(subject) ?? new Set();
     for (const waiter of added) waiters.add(waiter);
     this.#queued.set(subject, waiters);
-    if (this.#state === 'idle') void this.#call();
+    if (!this.#task.isBusy) void this.#task.runNow();
   }
 
   async #call(): Promise<void> {
-    const { platform, channel, timeoutMs, backoffMs } = this.options;
-    this.#state = 'busy';
+    const { channel, timeoutMs, backoffMs } = this.options;
     const taken = [...this.#queued].slice(0, SUBJECTS_PER_CALL_MAX);
     const subjects = taken.map(([subject]) => subject);
     for (const subject of subjects) this.#queued.delete(subject);
     const callOptions = { timeoutMs, isRead: true, trace: undefined };
     const response = await channel.call(registryRpcs.listSchemaIds, { subjects }, callOptions);
     this.#calls[response.ok ? 'success' : 'failure'].add(1);
-    if (!response.ok) this.#warning.log(() => ({ error: response.error.message }));
+    if (!response.ok) {
+      this.#warning.log(() => ({ error: response.error.message }));
+      this.#task.fail(response.error.message);
+    }
     for (const [index, [subject, waiters]] of taken.entries()) {
       const found = response.ok ? response.value.subjects[index] : undefined;
       const failed = response.ok ? failure('UNKNOWN_SERVER_ERROR', 'the schema registry omitted a subject') : response;
@@ -117,11 +121,8 @@ export class SubjectIdCache {
         found === undefined ? failed : success(this.#store(subject, new Set([...found.ids, ...found.guids])));
       for (const waiter of waiters) waiter(result);
     }
-    if (this.#state !== 'busy') return;
-    this.#backoff = platform.timers.after(backoffMs, () => {
-      this.#state = 'idle';
-      if (this.#queued.size > 0) void this.#call();
-    });
+    // Also with an empty queue: the task stays busy, so the next lookup waits for the backoff.
+    this.#task.trigger(backoffMs);
   }
 
   #store(subject: string, ids: ReadonlySet<SchemaIdOrGuid>): ReadonlySet<SchemaIdOrGuid> {

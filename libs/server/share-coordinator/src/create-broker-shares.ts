@@ -21,18 +21,24 @@ export interface BrokerSharesOptions extends Omit<ShareStatesOptions, 'replicas'
 
 /** Creates the share group services of a broker. */
 export function createBrokerShares(options: BrokerSharesOptions): BrokerShares & BrokerModule {
-  const { platform, config, image, groups } = options;
+  const { platform, config, image, groups, controllerChannel, replicas } = options;
   const states = new ShareStates(options);
   const peers = new BrokerPeers(options, 'share groups');
   const configs = new GroupConfigs(config, image);
   const letters = new DeadLetters({
-    ...options,
+    platform,
+    config,
+    image,
+    controllerChannel,
+    waitForMetadata: (offset, timeoutMs) => options.waitForMetadata(offset, timeoutMs),
     configs,
     peers,
-    writeHere: (batch, timeoutMs) => appendDeadLetters(options.replicas(), batch, timeoutMs),
+    writeHere: (batch, timeoutMs) => appendDeadLetters(replicas(), batch, timeoutMs),
   });
   const partitions = new SharePartitionManager({
-    ...options,
+    platform,
+    image,
+    replicas,
     configs,
     states: states.anywhere,
     onGivenUp: (...given) => letters.write(...given),

@@ -1,6 +1,6 @@
 import type { SharePartitionId } from '@milena/cluster-protocol';
 import { success, type ErrorName, type Result } from '@milena/model';
-import { DeadlineTimer, type Platform, type Timer } from '@milena/platform';
+import { BackgroundTask, DeadlineTimer, type Platform } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import {
   SharePartition,
@@ -18,7 +18,7 @@ import type { Persister } from './persister';
 const WRITE_RETRY_MS = 1_000;
 
 export interface LedSharePartitionOptions {
-  readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'meter' | 'logger'>;
   readonly key: SharePartitionId;
   readonly partition: Partition;
   readonly states: Persister;
@@ -61,13 +61,16 @@ export class LedSharePartition {
   #leaderEpoch: number;
   #writing: Promise<ErrorName> | undefined;
   #nextWrite: Promise<ErrorName> | undefined;
-  #writeRetry: Timer | undefined;
-  #isClosed = false;
+  readonly #writeRetry: BackgroundTask;
 
   constructor(private readonly options: LedSharePartitionOptions) {
     const { clock, timers } = options.platform;
     this.#leaderEpoch = options.partition.leader.leaderEpoch;
     this.#reader = new ShareReader({ partition: options.partition, timers, onRead: options.onFree });
+    this.#writeRetry = new BackgroundTask(options.platform, {
+      name: 'share-state-write-retry',
+      run: () => this.#persistInBackground(),
+    });
     this.#timer = new DeadlineTimer({
       clock,
       timers,
@@ -85,7 +88,7 @@ export class LedSharePartition {
     const isNew = startOffset < 0;
     const begins = isNew ? await firstOffset(partition, settings().beginsAt) : success(startOffset);
     if (!begins.ok) return begins.error.code;
-    if (this.#isClosed) return 'NOT_LEADER_OR_FOLLOWER';
+    if (this.#writeRetry.isClosed) return 'NOT_LEADER_OR_FOLLOWER';
     this.#stateEpoch = stateEpoch;
     const shared = new SharePartition({
       startOffset: begins.value,
@@ -164,9 +167,8 @@ export class LedSharePartition {
   }
 
   close(): void {
-    this.#isClosed = true;
     this.#timer.close();
-    this.#writeRetry?.cancel();
+    this.#writeRetry.close();
     this.#reader.close();
     this.#shared = undefined;
   }
@@ -177,7 +179,7 @@ export class LedSharePartition {
   }
 
   #serve(shared: SharePartition): ErrorName {
-    if (this.#isClosed) return 'NOT_LEADER_OR_FOLLOWER';
+    if (this.#writeRetry.isClosed) return 'NOT_LEADER_OR_FOLLOWER';
     this.#shared = shared;
     this.options.onFree();
     return 'NONE';
@@ -195,9 +197,10 @@ export class LedSharePartition {
 
   /** Persists a change that no request waits for, so that no client would retry a failed write. */
   async #persistInBackground(): Promise<void> {
-    if ((await this.#persist()) === 'NONE' || this.#isClosed) return;
-    this.#writeRetry?.cancel();
-    this.#writeRetry = this.options.platform.timers.after(WRITE_RETRY_MS, () => void this.#persistInBackground());
+    const error = await this.#persist();
+    if (error === 'NONE') return;
+    this.#writeRetry.fail(error);
+    this.#writeRetry.trigger(WRITE_RETRY_MS);
   }
 
   /** Persists the current state. One write is in flight at a time; the next one covers all changes made meanwhile. */

@@ -8,7 +8,7 @@ import {
 } from '@milena/coordinator-runtime';
 import { SHARE_STATE_TOPIC, type MetadataDelta } from '@milena/metadata';
 import type { Result } from '@milena/model';
-import type { Connector, Timer } from '@milena/platform';
+import { BackgroundTask, type Connector } from '@milena/platform';
 import type { PartitionObserver, BrokerReplicas } from '@milena/replica-manager';
 import { decodeShareStateRecord, shareKey, ShareStatesImage } from '@milena/share-partitions';
 import { ActiveShareStates, type ShareStateParts } from './active-share-states';
@@ -37,9 +37,9 @@ export class ShareStates {
   readonly #topic: CoordinatorTopic;
   readonly #partitions: CoordinatorPartitions<ShareStatesImage, ActiveShareStates>;
   readonly #peers: BrokerPeers;
-  #pruning: Timer | undefined;
+  readonly #pruning: BackgroundTask;
 
-  constructor(private readonly options: ShareStatesOptions) {
+  constructor(options: ShareStatesOptions) {
     const { platform, config, logDirectoryPath, replicas } = options;
     const { server, nodeId } = config;
     this.#topic = new CoordinatorTopic(options, {
@@ -81,12 +81,20 @@ export class ShareStates {
     });
     const locate = (key: string): Promise<Result<CoordinatorLocation>> => this.locate(key);
     this.anywhere = new RoutingPersister({
-      ...platform,
+      clock: platform.clock,
+      timers: platform.timers,
       nodeId,
       locate,
       here: this.here,
       peers: this.#peers,
       timeoutMs,
+    });
+    this.#pruning = new BackgroundTask(platform, {
+      name: 'share-state-prune',
+      intervalMs: PRUNE_EVERY_MS,
+      run: () => {
+        for (const coordinator of this.#partitions.active()) void coordinator.prune();
+      },
     });
   }
 
@@ -96,14 +104,7 @@ export class ShareStates {
 
   start(): void {
     this.#partitions.start();
-    this.#pruneLater();
-  }
-
-  #pruneLater(): void {
-    this.#pruning = this.options.platform.timers.after(PRUNE_EVERY_MS, () => {
-      for (const coordinator of this.#partitions.active()) void coordinator.prune();
-      this.#pruneLater();
-    });
+    this.#pruning.trigger(PRUNE_EVERY_MS);
   }
 
   /** Applies a metadata delta, after the replicas have applied it. Deletes the share states of deleted topics. */
@@ -116,7 +117,7 @@ export class ShareStates {
 
   /** Stops the coordinators. Call after the replicas have stopped; resolves when the store is closed. */
   async stop(): Promise<void> {
-    this.#pruning?.cancel();
+    this.#pruning.close();
     this.#peers.close();
     await this.#partitions.stop();
   }

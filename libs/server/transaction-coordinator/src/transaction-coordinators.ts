@@ -17,7 +17,7 @@ import {
   type ErrorName,
   type Result,
 } from '@milena/model';
-import { sleep, type Connector, type Timer } from '@milena/platform';
+import { BackgroundTask, sleep, type Connector } from '@milena/platform';
 import type { BrokerModule, BrokerReplicas, PartitionObserver } from '@milena/replica-manager';
 import {
   addPartitions,
@@ -77,7 +77,7 @@ export class TransactionCoordinators implements BrokerModule {
   readonly #partitions: CoordinatorPartitions<TransactionsImage, ActiveTransactions>;
   readonly #peers: BrokerPeers;
   readonly #written = new WrittenDecisions();
-  readonly #cleanups: Timer[] = [];
+  readonly #cleanups: BackgroundTask[] = [];
   #isStopped = false;
 
   constructor(private readonly options: TransactionCoordinatorsOptions) {
@@ -115,7 +115,8 @@ export class TransactionCoordinators implements BrokerModule {
   #createParts(): TransactionParts {
     const { platform, config, replicas, producerIds, image } = this.options;
     const markers = new MarkerWriter({
-      ...platform,
+      timers: platform.timers,
+      logger: platform.logger,
       nodeId: config.nodeId,
       image,
       peers: this.#peers,
@@ -142,15 +143,17 @@ export class TransactionCoordinators implements BrokerModule {
     const { server } = this.options.config;
     const timeouts = server.number('transaction.abort.timed.out.transaction.cleanup.interval.ms');
     const expiry = server.number('transaction.remove.expired.transaction.cleanup.interval.ms');
-    this.#repeat(0, timeouts, (coordinator) => coordinator.abortTimedOut());
-    this.#repeat(1, expiry, (coordinator) => coordinator.expireTransactionalIds());
+    this.#repeat('transaction-timeout', timeouts, (coordinator) => coordinator.abortTimedOut());
+    this.#repeat('transactional-id-expiration', expiry, (coordinator) => coordinator.expireTransactionalIds());
   }
 
-  #repeat(index: number, everyMs: number, run: (coordinator: ActiveTransactions) => void): void {
-    this.#cleanups[index] = this.options.platform.timers.after(everyMs, () => {
-      for (const coordinator of this.#partitions.active()) run(coordinator);
-      this.#repeat(index, everyMs, run);
-    });
+  #repeat(name: string, intervalMs: number, cleanUp: (coordinator: ActiveTransactions) => void): void {
+    const run = (): void => {
+      for (const coordinator of this.#partitions.active()) cleanUp(coordinator);
+    };
+    const task = new BackgroundTask(this.options.platform, { name, intervalMs, run });
+    this.#cleanups.push(task);
+    task.trigger(intervalMs);
   }
 
   /** After the first metadata, deletes the stored state of the partitions that have no replica on this broker. */
@@ -161,7 +164,7 @@ export class TransactionCoordinators implements BrokerModule {
   /** Stops the coordinators. Resolves when the store is closed. */
   async close(): Promise<void> {
     this.#isStopped = true;
-    for (const cleanup of this.#cleanups) cleanup.cancel();
+    for (const cleanup of this.#cleanups) cleanup.close();
     this.#peers.close();
     await this.#partitions.stop();
   }

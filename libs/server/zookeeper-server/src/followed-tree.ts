@@ -7,7 +7,7 @@ import type { CommittedLeaderChange, MetadataLog, SnapshotTriggers } from '@mile
 import { ClientTree, type LogChange, type OnZnodeEvent } from '@milena/zookeeper';
 
 export interface FollowedTreeOptions {
-  readonly platform: Pick<Platform, 'clock' | 'timers' | 'tracer' | 'logger'>;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'meter' | 'tracer' | 'logger'>;
   readonly metadataLog: Pick<MetadataLog, 'subscribe' | 'createSnapshot'>;
   readonly snapshotTriggers: SnapshotTriggers;
   readonly clusterId: string;

@@ -1,5 +1,5 @@
 import { renewZookeeperSessionsRpc } from '@milena/cluster-protocol';
-import { pause, RateLimitedWarning, type Platform, type Timer } from '@milena/platform';
+import { BackgroundTask, pause, RateLimitedWarning, type Platform } from '@milena/platform';
 import type { AttachedSession, Session } from '@milena/zookeeper';
 import type { AttachedClient } from './attached-client';
 import type { CallController } from './call-controller';
@@ -15,7 +15,7 @@ const SLOW_TIMEOUT_FACTOR = 4;
 const WARNING_INTERVAL_MS = 60_000;
 
 export interface SessionRenewalOptions {
-  readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger' | 'meter'>;
   readonly clients: ServedClients;
   readonly callController: CallController;
   readonly settings: Pick<ZookeeperSettings, 'sessionTimeouts' | 'tickMs'>;
@@ -37,18 +37,20 @@ interface Confirmed {
  * therefore sends a packet only while the confirmed lease lasts that long (`maySend`), and defers the packet otherwise.
  */
 export class SessionRenewal {
-  #timer: Timer | undefined;
-  #isStopped = false;
+  readonly #periodicTask: BackgroundTask;
+  readonly #urgentTask: BackgroundTask;
   readonly #confirmed = new WeakMap<AttachedSession, Confirmed>();
   /** Clients that cannot wait for the periodic renewal. */
   readonly #urgent = new Set<AttachedClient>();
-  #isRenewingUrgent = false;
   /** Whether the last call took more than half of the normal timeout. */
   #isControllerSlow = false;
   readonly #notRenewedWarning: RateLimitedWarning;
 
   constructor(private readonly options: SessionRenewalOptions) {
-    const { clock, logger } = options.platform;
+    const { platform } = options;
+    const { clock, logger } = platform;
+    this.#periodicTask = new BackgroundTask(platform, { name: 'session-renewal', run: () => this.#renewAll() });
+    this.#urgentTask = new BackgroundTask(platform, { name: 'urgent-session-renewal', run: () => this.#renewUrgent() });
     this.#notRenewedWarning = new RateLimitedWarning({
       logger,
       monotonicMs: () => clock.monotonicMs(),
@@ -59,12 +61,12 @@ export class SessionRenewal {
   }
 
   start(): void {
-    this.#renewAfter(0);
+    this.#periodicTask.trigger();
   }
 
   stop(): void {
-    this.#isStopped = true;
-    this.#timer?.cancel();
+    this.#periodicTask.close();
+    this.#urgentTask.close();
   }
 
   /**
@@ -89,11 +91,11 @@ export class SessionRenewal {
   /** Renews one client's session without waiting for the periodic renewal, unless the controller has nothing to learn. */
   renewNow(client: AttachedClient): void {
     const { session } = client;
-    if (this.#isStopped || session?.attached === undefined) return;
+    if (this.#urgentTask.isClosed || session?.attached === undefined) return;
     const confirmedMs = this.#confirmed.get(session.attached)?.leaseStartMs ?? session.requestedMs;
     if (this.#leaseStartMs(client, session, this.options.platform.clock.monotonicMs()) <= confirmedMs) return;
     this.#urgent.add(client);
-    if (!this.#isRenewingUrgent) void this.#renewUrgent();
+    void this.#urgentTask.runNow();
   }
 
   /** The age of a confirmed time. It is 0 for a read-only session, which the controller does not know and cannot expire. */
@@ -111,25 +113,17 @@ export class SessionRenewal {
     return Math.min(nowMs, client.lastContactMs + this.options.settings.tickMs / 2 + deliveryMs);
   }
 
-  #renewAfter(delayMs: number): void {
-    this.#timer = this.options.platform.timers.after(delayMs, () => void this.#renewAll());
-  }
-
   async #renewAll(): Promise<void> {
     const { platform, clients, settings } = this.options;
     const dueMs = platform.clock.monotonicMs() + graceMs(settings.sessionTimeouts.minMs) / RENEWALS_PER_GRACE;
     await this.#renew(clients.all());
-    if (!this.#isStopped) this.#renewAfter(dueMs - platform.clock.monotonicMs());
+    this.#periodicTask.trigger(dueMs - platform.clock.monotonicMs());
   }
 
-  async #renewUrgent(): Promise<void> {
-    this.#isRenewingUrgent = true;
-    while (this.#urgent.size > 0 && !this.#isStopped) {
-      const clients = [...this.#urgent];
-      this.#urgent.clear();
-      await this.#renew(clients);
-    }
-    this.#isRenewingUrgent = false;
+  #renewUrgent(): Promise<void> {
+    const clients = [...this.#urgent];
+    this.#urgent.clear();
+    return this.#renew(clients);
   }
 
   /**

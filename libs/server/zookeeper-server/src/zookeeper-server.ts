@@ -2,7 +2,7 @@ import type { Plain } from '@milena/cluster-protocol';
 import type { CallSeries, ControllerCalls } from '@milena/controller-client';
 import { noZnodes, type ZnodeEvent, type ZnodesImage } from '@milena/metadata';
 import { failure, invariant, success, type Result, type Steps } from '@milena/model';
-import { TimeSlicer, type Platform, type Timer, type TraceContext } from '@milena/platform';
+import { BackgroundTask, TimeSlicer, type Platform, type TraceContext } from '@milena/platform';
 import type { ListShimWatchesRequest, ListShimWatchesResponse } from '@milena/proto/node/shim';
 import type { MetadataLog, SnapshotTriggers } from '@milena/raft-driver';
 import {
@@ -68,11 +68,11 @@ export class ZookeeperServer {
   readonly #watches: WatchRegistry<AttachedClient>;
   readonly #clients = new ServedClients();
   readonly #renewal: SessionRenewal;
+  readonly #checks: BackgroundTask;
   readonly #statistics: RequestStatistics;
   readonly #parts: Omit<ServerParts, 'logins'>;
   #clusterId: string | undefined;
   #followed: FollowedTree | undefined;
-  #timer: Timer | undefined;
   #watchScanCount = 0;
 
   constructor(private readonly options: ZookeeperServerOptions) {
@@ -83,6 +83,11 @@ export class ZookeeperServer {
     this.#statistics = new RequestStatistics(platform.meter);
     const callController = createCallController(controllerChannel, platform);
     this.#renewal = new SessionRenewal({ platform, clients: this.#clients, callController, settings });
+    this.#checks = new BackgroundTask(platform, {
+      name: 'zookeeper-client-check',
+      intervalMs: CHECK_INTERVAL_MS,
+      run: () => this.#check(),
+    });
     this.#parts = {
       platform,
       settings,
@@ -125,12 +130,12 @@ export class ZookeeperServer {
       onEvents: (events, before, trace) => this.#fire(events, before, trace),
     });
     this.#renewal.start();
-    this.#check();
+    void this.#checks.runNow();
   }
 
   /** Closes all client connections and stops following the log. */
   stop(): void {
-    this.#timer?.cancel();
+    this.#checks.close();
     this.#renewal.stop();
     this.#followed?.close();
     for (const client of this.#clients.all()) client.close('server is stopping');
@@ -244,7 +249,7 @@ export class ZookeeperServer {
   }
 
   #check(): void {
-    const { clock, timers, logger } = this.options.platform;
+    const { clock, logger } = this.options.platform;
     const nowMs = clock.monotonicMs();
     const { state: before, isReadOnly: wasReadOnly } = this.#availability;
     const isRestored = this.#followed?.isRestored === true;
@@ -259,7 +264,6 @@ export class ZookeeperServer {
       if ((state === 'following') !== (before === 'following')) this.options.onFollowing(state === 'following');
     }
     for (const client of this.#clients.all()) this.#checkClient(client, nowMs);
-    this.#timer = timers.after(CHECK_INTERVAL_MS, () => this.#check());
   }
 
   #checkClient(client: AttachedClient, nowMs: number): void {

@@ -1,4 +1,5 @@
 import { offset, randomUuid, type TopicPartition } from '@milena/model';
+import { noMeter } from '@milena/platform';
 import {
   createMemoryDisk,
   createRecordingLogger,
@@ -32,7 +33,7 @@ async function openDirectory(
 ): Promise<LogDirectory> {
   const seeded = createSeededRandom(1);
   const options = { disk, clock, timers, random: seeded, logger, path: '/data', config: SMALL };
-  return valueOf(await openLogDirectory({ ...options, verify: undefined }));
+  return valueOf(await openLogDirectory({ ...options, meter: noMeter, verify: undefined }));
 }
 
 /** Creates the log directory of a stopped or killed broker, with several segments, epochs and producers. */

@@ -13,14 +13,14 @@ import {
   type Uuid,
 } from '@milena/model';
 import {
+  BackgroundTask,
   DiskError,
-  type Clock,
   type Disk,
   type DiskLock,
   type Logger,
   type Random,
+  type TaskPlatform,
   type Timer,
-  type Timers,
 } from '@milena/platform';
 import { CLEAN_SHUTDOWN_FILE, writeCleanShutdown } from '../checkpoints/clean-shutdown-file';
 import type { DirectoryCheckpoints } from '../checkpoints/directory-checkpoints';
@@ -42,10 +42,8 @@ const REMOVE_AGAIN_MS = 1_000;
 const REMOVALS_BETWEEN_YIELDS = 100;
 
 /** The dependencies and settings of a log directory. */
-export interface LogDirectoryOptions extends Pick<PartitionLogOptions, 'reads'> {
+export interface LogDirectoryOptions extends TaskPlatform, Pick<PartitionLogOptions, 'reads'> {
   readonly disk: Disk;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;
   readonly path: string;
@@ -97,14 +95,14 @@ export class LogDirectory {
   /** Whether the file system ignores the case of names, as those of macOS and Windows do by default. */
   readonly #ignoresCase: boolean;
   readonly #removals = new Map<string, Timer>();
-  readonly #timer: { current?: Timer } = {};
+  readonly #checkpointer: BackgroundTask;
+  /** Requests a checkpoint at each interval, which the checkpoints in between do not postpone. */
+  readonly #checkpointTimer: BackgroundTask;
   /** The entries of replication-offset-checkpoint, except those of removed partitions. */
   readonly #highWatermarks = new Map<string, CheckpointedOffset>();
   /** Whether cleaner-offset-checkpoint is in use and must therefore be kept up to date. */
   #hasCompacted = false;
   #lastCheckpoint = Promise.resolve();
-  #isCheckpointDue = false;
-  #isCheckpointing = false;
   #isClosed = false;
   /** Directories whose delay is over, and that wait for a later turn of the event loop. */
   readonly #dueRemovals: string[] = [];
@@ -124,7 +122,11 @@ export class LogDirectory {
     this.#hasCompacted = loaded.checkpoints.read('cleaner').size > 0;
     // Delete interrupted future logs immediately, to free space for the copy that replaces them.
     for (const dir of loaded.deletedDirs) this.#removeLater(dir, dir.endsWith('-future') ? 0 : undefined);
-    this.#checkpointLater();
+    this.#checkpointer = new BackgroundTask(options, { name: 'log-checkpoint', run: () => this.#tryCheckpoint() });
+    const { checkpointIntervalMs: intervalMs = 60_000 } = options;
+    const run = (): void => this.checkpointSoon();
+    this.#checkpointTimer = new BackgroundTask(options, { name: 'log-checkpoint-timer', run, intervalMs });
+    if (intervalMs !== 0) this.#checkpointTimer.trigger(intervalMs);
   }
 
   get path(): string {
@@ -473,33 +475,17 @@ export class LogDirectory {
 
   /** Starts a checkpoint in the background. Calls made during a checkpoint share the next one. A failure is logged. */
   checkpointSoon(): void {
-    this.#isCheckpointDue = true;
-    if (!this.#isCheckpointing) void this.#checkpointWhileDue();
+    void this.#checkpointer.runNow();
   }
 
-  async #checkpointWhileDue(): Promise<void> {
-    this.#isCheckpointing = true;
-    while (this.#isCheckpointDue && !this.#isClosed) {
-      this.#isCheckpointDue = false;
-      try {
-        await this.checkpoint();
-      } catch (error) {
-        this.options.logger.error('failed to write checkpoint files; retrying at the next checkpoint', {
-          path: this.path,
-          error,
-        });
-      }
+  async #tryCheckpoint(): Promise<void> {
+    const { logger, path } = this.options;
+    try {
+      await this.checkpoint();
+    } catch (error) {
+      logger.error('failed to write checkpoint files; retrying at the next checkpoint', { path, error });
+      this.#checkpointer.fail(String(error));
     }
-    this.#isCheckpointing = false;
-  }
-
-  #checkpointLater(): void {
-    const { timers, checkpointIntervalMs = 60_000 } = this.options;
-    if (checkpointIntervalMs === 0) return;
-    this.#timer.current = timers.after(checkpointIntervalMs, () => {
-      this.checkpointSoon();
-      this.#checkpointLater();
-    });
   }
 
   /**
@@ -526,7 +512,8 @@ export class LogDirectory {
   async close(brokerEpoch?: number): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#timer.current?.cancel();
+    this.#checkpointTimer.close();
+    this.#checkpointer.close();
     for (const timer of this.#removals.values()) timer.cancel();
     const { disk, logger } = this.options;
     try {

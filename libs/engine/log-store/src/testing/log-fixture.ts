@@ -1,5 +1,5 @@
 import { offset, producerId, timestampMs, ZERO_OFFSET, type Offset, type Result, type Uuid } from '@milena/model';
-import { silentLogger, type Clock } from '@milena/platform';
+import { noMeter, silentLogger, type Clock } from '@milena/platform';
 import {
   createMemoryDisk,
   createSeededRandom,
@@ -87,7 +87,7 @@ export async function openDirectory(
 ): Promise<LogDirectory> {
   const random = createSeededRandom(1);
   const base = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL };
-  return valueOf(await openLogDirectory({ ...base, verify: undefined, ...overrides }));
+  return valueOf(await openLogDirectory({ ...base, meter: noMeter, verify: undefined, ...overrides }));
 }
 
 /** Appends `batches` batches of `records` records each in one epoch. */

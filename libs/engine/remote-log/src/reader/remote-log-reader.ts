@@ -9,7 +9,7 @@ import {
   type TopicPartition,
   type Uuid,
 } from '@milena/model';
-import { RateLimitedWarning, type Timer } from '@milena/platform';
+import { BackgroundTask, RateLimitedWarning } from '@milena/platform';
 import { isObjectLost, type RemoteError } from '../remote-result';
 import type { Block } from './block';
 import { BlockCache } from './block-cache';
@@ -51,7 +51,7 @@ export class RemoteLogReader implements RemoteReader {
   readonly #queue: LoadQueue;
   readonly #readAhead: ReadAhead;
   readonly #failed: RateLimitedWarning;
-  #expiry: Timer | undefined;
+  readonly #expiry: BackgroundTask;
 
   constructor(private readonly options: RemoteLogReaderOptions) {
     const { clock, logger, meter, settings } = options;
@@ -62,6 +62,7 @@ export class RemoteLogReader implements RemoteReader {
     );
     this.#queue = new LoadQueue(options);
     this.#readAhead = new ReadAhead(options);
+    this.#expiry = new BackgroundTask(options, { name: 'remote-read-cache-expiry', run: () => this.#expire() });
     const monotonicMs = (): number => clock.monotonicMs();
     const message = 'failed to read from the remote log';
     this.#failed = new RateLimitedWarning({ logger, monotonicMs, message, linesMax: 10, intervalMs: 10_000 });
@@ -109,7 +110,7 @@ export class RemoteLogReader implements RemoteReader {
   /** Aborts the downloads, and fails all reads. */
   close(): void {
     this.#abort.abort();
-    this.#expiry?.cancel();
+    this.#expiry.close();
     this.#queue.close();
     this.#cache.close();
     for (const reader of this.#partitions.values()) reader.close();
@@ -125,7 +126,7 @@ export class RemoteLogReader implements RemoteReader {
     const reader = this.#createReader(log);
     this.#partitions.set(log, reader);
     known?.close();
-    this.#expiry ??= this.options.timers.after(EXPIRY_INTERVAL_MS, () => this.#expire());
+    this.#expiry.trigger(EXPIRY_INTERVAL_MS);
     return reader;
   }
 
@@ -175,8 +176,7 @@ export class RemoteLogReader implements RemoteReader {
   }
 
   #expire(): void {
-    const { clock, timers } = this.options;
-    const nowMs = clock.monotonicMs();
+    const nowMs = this.options.clock.monotonicMs();
     this.#cache.expire(nowMs - BLOCK_TTL_MS);
     this.#indexes.expire(nowMs - INDEX_TTL_MS);
     this.#metrics.expire();
@@ -186,7 +186,6 @@ export class RemoteLogReader implements RemoteReader {
       this.#partitions.delete(log);
       reader.close();
     }
-    const isEmpty = this.#partitions.size === 0 && this.#indexes.bytes === 0;
-    this.#expiry = isEmpty ? undefined : timers.after(EXPIRY_INTERVAL_MS, () => this.#expire());
+    if (this.#partitions.size > 0 || this.#indexes.bytes > 0) this.#expiry.trigger(EXPIRY_INTERVAL_MS);
   }
 }

@@ -51,11 +51,11 @@ export class RegistryNode {
       onRetry: () => undefined,
     });
     const topic = { topic: SCHEMAS_TOPIC, replicationFactor: undefined, registeredBrokers: () => bootstrap.length };
+    const { logger, meter } = platform;
     this.#server = new SchemaRegistryServer({
       platform,
       engine: createFakeSchemaEngine(platform),
-      openLog: (consumer) =>
-        new TopicSchemaLog({ client, logger: platform.logger, ...topic, timeoutMs: 5_000 }, consumer),
+      openLog: (consumer) => new TopicSchemaLog({ client, logger, meter, ...topic, timeoutMs: 5_000 }, consumer),
       defaultLevel: 'BACKWARD',
       access: () => success(new Access()),
       audit: () => undefined,

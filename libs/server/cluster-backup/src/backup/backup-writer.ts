@@ -10,7 +10,7 @@ import {
   type Failure,
   type Result,
 } from '@milena/model';
-import { OBJECT_KEYS_MAX, type Timer } from '@milena/platform';
+import { BackgroundTask, OBJECT_KEYS_MAX } from '@milena/platform';
 import type { BackupStatus } from '@milena/proto/broker/broker_backup';
 import { isRestoredInPlace, type BackupContext } from '../backup-context';
 import {
@@ -86,7 +86,7 @@ export class BackupWriter {
   #error = '';
   /** The keys of the pins of all parts, as of this broker's last listing. */
   #pins = new Set<string>();
-  #timer: Timer | undefined;
+  readonly #task: BackgroundTask;
   /** The round that began last. Rounds run one after another. */
   #round: Promise<void> = Promise.resolve();
   #nextForcedRound: Promise<void> | undefined;
@@ -95,7 +95,9 @@ export class BackupWriter {
     this.#intervalMs = context.config.server.number('remote.log.backup.interval.ms');
     this.#schemasTopic = context.config.server.string('schema.registry.topic');
     this.#metrics = new BackupMetrics(context.platform.meter, () => this.status);
-    context.signal.addEventListener('abort', () => this.#timer?.cancel());
+    const run = (): Promise<void> => (this.#round = this.#round.then(() => this.#runPeriodicRound()));
+    this.#task = new BackgroundTask(context.platform, { name: 'cluster-backup', run });
+    context.signal.addEventListener('abort', () => this.#task.close());
   }
 
   get status(): Omit<Plain<BackupStatus>, 'restoring'> {
@@ -133,17 +135,15 @@ export class BackupWriter {
 
   /** `uploadsMs` is how long the last round has uploaded, without its wait for the check of the store. */
   #schedule(uploadsMs: number): void {
-    const { platform, signal } = this.context;
-    if (signal.aborted) return;
     // A large cluster whose topics change all the time must not be uploading all the time.
-    const delayMs = Math.min(this.#intervalMs, Math.max(CHECK_INTERVAL_MS, 10 * uploadsMs));
-    this.#timer = platform.timers.after(delayMs, () => {
-      this.#round = this.#round.then(async () => {
-        const before = this.#uploadsMs;
-        await this.#runRound(false);
-        this.#schedule(this.#error === '' ? this.#uploadsMs - before : 0);
-      });
-    });
+    this.#task.trigger(Math.min(this.#intervalMs, Math.max(CHECK_INTERVAL_MS, 10 * uploadsMs)));
+  }
+
+  async #runPeriodicRound(): Promise<void> {
+    const before = this.#uploadsMs;
+    await this.#runRound(false);
+    if (this.#error !== '') this.#task.fail(this.#error);
+    this.#schedule(this.#error === '' ? this.#uploadsMs - before : 0);
   }
 
   #suspendedReason(): string | undefined {

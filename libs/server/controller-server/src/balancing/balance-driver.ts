@@ -1,6 +1,6 @@
 import { BalanceExecutor, decide, hasBalancingWork, type BalancePlan } from '@milena/controller';
 import { randomUuid } from '@milena/model';
-import type { Timer } from '@milena/platform';
+import { BackgroundTask } from '@milena/platform';
 import type { ActingController } from '../acting-controller';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 import { logBalancing } from './log-balancing';
@@ -9,11 +9,14 @@ import { logBalancing } from './log-balancing';
 export class BalanceDriver {
   /** Undefined while this controller is not active. */
   #executor: BalanceExecutor | undefined;
-  #timer: Timer | undefined;
-  /** Whether a step is scheduled or waits for its commit. */
-  #isBusy = false;
+  readonly #task: BackgroundTask;
+  /** Whether a step waits for its commit. The delay before the next step counts from that commit. */
+  #isCommitting = false;
 
-  constructor(private readonly controller: ActingController) {}
+  constructor(private readonly controller: ActingController) {
+    const { platform, onFatal } = controller.options;
+    this.#task = new BackgroundTask(platform, { name: 'balance-step', run: () => this.#step().catch(onFatal) });
+  }
 
   start(): void {
     this.#executor = new BalanceExecutor();
@@ -22,19 +25,14 @@ export class BalanceDriver {
 
   stop(): void {
     this.#executor = undefined;
-    this.#isBusy = false;
-    this.#timer?.cancel();
+    this.#task.stop();
   }
 
   /** Schedules a step if there is work. Call it after every append. */
   wake(): void {
     const executor = this.#executor;
-    if (executor === undefined || this.#isBusy || !hasBalancingWork(this.controller.latestImage)) return;
-    const { platform, onFatal } = this.controller.options;
-    this.#isBusy = true;
-    this.#timer = platform.timers.after(executor.isPlanning ? 0 : CONTROLLER_LIMITS.balanceStepMs, () => {
-      this.#step(executor).catch(onFatal);
-    });
+    if (executor === undefined || this.#isCommitting || !hasBalancingWork(this.controller.latestImage)) return;
+    this.#task.trigger(executor.isPlanning ? 0 : CONTROLLER_LIMITS.balanceStepMs);
   }
 
   /** Passes on a requested plan whose first batch was appended. */
@@ -42,7 +40,9 @@ export class BalanceDriver {
     this.#executor?.adopt(plan);
   }
 
-  async #step(executor: BalanceExecutor): Promise<void> {
+  async #step(): Promise<void> {
+    const executor = this.#executor;
+    if (executor === undefined) return;
     const { controller } = this;
     const { clock, random, logger } = controller.options.platform;
     const before = controller.latestImage;
@@ -53,12 +53,13 @@ export class BalanceDriver {
       newId: () => randomUuid((count) => random.bytes(count)),
     });
     if (records.length > 0) {
-      // A failed batch needs no handling: the next step derives it from the image again.
+      this.#isCommitting = true;
+      // A failed batch needs no retry: the next step derives it from the image again.
       const outcome = await controller.submit(() => decide(records, undefined), { operation: 'balance' });
+      this.#isCommitting = false;
       if (outcome.ok) logBalancing(logger, before, records);
+      else this.#task.fail(outcome.error.message);
     }
-    if (this.#executor !== executor) return;
-    this.#isBusy = false;
     this.wake();
   }
 }

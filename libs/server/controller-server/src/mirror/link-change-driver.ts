@@ -1,5 +1,5 @@
 import { decide, unfinishedLinkRecords } from '@milena/controller';
-import type { Timer } from '@milena/platform';
+import { BackgroundTask } from '@milena/platform';
 import type { ActingController } from '../acting-controller';
 
 const RETRY_MS = 1_000;
@@ -10,9 +10,12 @@ const RETRY_MS = 1_000;
  */
 export class LinkChangeDriver {
   #isStarted = false;
-  #timer: Timer | undefined;
+  readonly #task: BackgroundTask;
 
-  constructor(private readonly controller: ActingController) {}
+  constructor(private readonly controller: ActingController) {
+    const { platform, onFatal } = controller.options;
+    this.#task = new BackgroundTask(platform, { name: 'mirror-link-change', run: () => this.#step().catch(onFatal) });
+  }
 
   start(): void {
     this.#isStarted = true;
@@ -21,17 +24,12 @@ export class LinkChangeDriver {
 
   stop(): void {
     this.#isStarted = false;
-    this.#timer?.cancel();
+    this.#task.stop();
   }
 
   /** Schedules the next batch, if the cluster has links. */
   wake(delayMs = 0): void {
-    if (!this.#isStarted || this.controller.latestImage.mirrorLinks.isEmpty()) return;
-    const { platform, onFatal } = this.controller.options;
-    this.#timer?.cancel();
-    this.#timer = platform.timers.after(delayMs, () => {
-      this.#step().catch(onFatal);
-    });
+    if (this.#isStarted && !this.controller.latestImage.mirrorLinks.isEmpty()) this.#task.trigger(delayMs);
   }
 
   async #step(): Promise<void> {
@@ -43,7 +41,9 @@ export class LinkChangeDriver {
       },
       { operation: 'continue the change of a mirror link' },
     );
-    if (!changed.ok) this.wake(RETRY_MS);
-    else if (changed.value) this.wake();
+    if (!changed.ok) {
+      this.#task.fail(changed.error.message);
+      this.wake(RETRY_MS);
+    } else if (changed.value) this.wake();
   }
 }

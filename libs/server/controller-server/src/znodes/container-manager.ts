@@ -1,5 +1,5 @@
 import { decide } from '@milena/controller';
-import type { Timer } from '@milena/platform';
+import { BackgroundTask } from '@milena/platform';
 import { decideZnodeExpiry } from '@milena/zookeeper';
 import type { ActingController } from '../acting-controller';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
@@ -9,33 +9,29 @@ const RECHECK_DIVISOR = 10;
 
 /** Deletes container znodes that have become empty and expired TTL znodes, like ZooKeeper's ContainerManager. */
 export class ContainerManager {
-  #timer: Timer | undefined;
+  readonly #task: BackgroundTask;
 
   constructor(
     private readonly controller: ActingController,
     /** `zookeeper.znode.container.check.interval.ms` */
     private readonly intervalMs: number,
-  ) {}
+  ) {
+    this.#task = new BackgroundTask(controller.options.platform, { name: 'znode-expiry', run: () => this.#check() });
+  }
 
   start(): void {
-    this.#scheduleCheck(this.intervalMs);
+    this.#task.trigger(this.intervalMs);
   }
 
   stop(): void {
-    this.#timer?.cancel();
-    this.#timer = undefined;
-  }
-
-  #scheduleCheck(delayMs: number): void {
-    this.#timer?.cancel();
-    this.#timer = this.controller.options.platform.timers.after(delayMs, () => this.#check());
+    this.#task.stop();
   }
 
   #check(): void {
     const { latestImage, options } = this.controller;
     const { znodesPerishedAtOnceMax } = CONTROLLER_LIMITS;
     const records = decideZnodeExpiry(latestImage.znodes, options.platform.clock.wallMs(), znodesPerishedAtOnceMax);
-    this.#scheduleCheck(records.length > 0 ? this.intervalMs / RECHECK_DIVISOR : this.intervalMs);
+    this.#task.trigger(records.length > 0 ? this.intervalMs / RECHECK_DIVISOR : this.intervalMs);
     if (records.length > 0) {
       this.controller.submitInBackground('delete perished znodes', () => decide(records, undefined));
     }

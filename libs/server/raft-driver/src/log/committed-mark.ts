@@ -1,6 +1,6 @@
 import { crc32c } from '@milena/bytes';
 import { maxOffset, type Offset, offset, ZERO_OFFSET } from '@milena/model';
-import type { Disk, DiskFile, Timer, Timers } from '@milena/platform';
+import { BackgroundTask, type Disk, type DiskFile, type TaskPlatform } from '@milena/platform';
 
 /** Name of the file that stores the committed offset, next to the metadata log's segments. */
 export const COMMITTED_MARK_FILE = 'committed-mark';
@@ -22,15 +22,11 @@ const MAGIC = 0x6d696c31;
  */
 export class CommittedMark {
   readonly #file: DiskFile;
-  readonly #timers: Timers;
-  readonly #onFatal: (error: unknown) => void;
+  readonly #task: BackgroundTask;
   readonly #syncLog: (() => Promise<unknown>) | undefined;
   #written: Offset;
   #noted: Offset;
   #slot: number;
-  #timer: Timer | undefined;
-  #writing: Promise<void> = Promise.resolve();
-  #isClosed = false;
   /** True if a mark was written before but neither slot is readable. */
   readonly isCorrupt: boolean;
   readonly path: string;
@@ -38,8 +34,10 @@ export class CommittedMark {
   private constructor(options: CommittedMarkOptions, file: DiskFile) {
     this.#file = file;
     this.path = pathIn(options.dir);
-    this.#timers = options.timers;
-    this.#onFatal = options.onFatal;
+    this.#task = new BackgroundTask(options, {
+      name: 'committed-mark',
+      run: () => this.write().catch(options.onFatal),
+    });
     this.#syncLog = options.syncLog;
     const first = readSlot(file, 0);
     const second = readSlot(file, 1);
@@ -73,12 +71,9 @@ export class CommittedMark {
    * Schedules a write of the mark. Records before `committed` must be committed, and flushed unless `syncLog` is set.
    */
   note(committed: Offset): void {
-    if (committed <= this.#noted || this.#isClosed) return;
+    if (committed <= this.#noted || this.#task.isClosed) return;
     this.#noted = committed;
-    this.#timer ??= this.#timers.after(DELAY_MS, () => {
-      this.#timer = undefined;
-      this.#writing = this.#writing.then(() => this.write()).catch(this.#onFatal);
-    });
+    this.#task.trigger(DELAY_MS);
   }
 
   /** Writes the latest noted offset durably. Rejects with DiskError. */
@@ -94,10 +89,9 @@ export class CommittedMark {
 
   /** Writes the latest noted offset and closes the file. */
   async close(): Promise<void> {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
-    this.#timer?.cancel();
-    await this.#writing;
+    if (this.#task.isClosed) return;
+    this.#task.close();
+    await this.#task.ended();
     // If this write fails, the previous mark remains, which is still valid.
     await this.write().catch(() => undefined);
     this.#file.close();
@@ -105,9 +99,8 @@ export class CommittedMark {
 }
 
 /** Options for opening a CommittedMark. */
-export interface CommittedMarkOptions {
+export interface CommittedMarkOptions extends TaskPlatform {
   readonly disk: Disk;
-  readonly timers: Timers;
   /** The metadata log's directory. */
   readonly dir: string;
   /** Called before each write of the mark, on a node that does not sync its log otherwise. */

@@ -1,5 +1,5 @@
 import type { OffsetAndEpoch } from '@milena/model';
-import type { Clock, Logger, Timer, Timers } from '@milena/platform';
+import { BackgroundTask, type Platform } from '@milena/platform';
 import type { CommittedBatch, MetadataLog } from '../metadata-log';
 
 /** The thresholds at which a node writes a metadata snapshot (KIP-630). */
@@ -11,7 +11,7 @@ export interface SnapshotTriggers {
 }
 
 export interface SnapshotGeneratorOptions {
-  readonly platform: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger };
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'meter' | 'logger'>;
   readonly metadataLog: Pick<MetadataLog, 'createSnapshot'>;
   readonly triggers: SnapshotTriggers;
   /** Returns the snapshot to write now; undefined if none can be taken, for example during a metadata transaction. */
@@ -45,57 +45,46 @@ export class SnapshotGenerator {
   #hasNewRecords = false;
   #recordBytes = 0;
   #lastMs: number;
-  #timer: Timer | undefined;
-  #isBusy = false;
-  #isClosed = false;
+  readonly #task: BackgroundTask;
 
   constructor(private readonly options: SnapshotGeneratorOptions) {
     this.#lastMs = options.platform.clock.monotonicMs();
+    this.#task = new BackgroundTask(options.platform, { name: 'metadata-snapshot', run: () => this.#generate() });
   }
 
   /** Resets the triggers after a snapshot was loaded. */
   onSnapshot(): void {
     this.#restart();
+    this.#task.stop();
   }
 
   onCommitted({ records }: Pick<CommittedBatch, 'records'>): void {
     this.#hasNewRecords = true;
     for (const record of records) this.#recordBytes += record.length;
-    if (this.#recordBytes >= this.options.triggers.recordBytesMax) this.#generate('bytes');
-    else this.#armTimer();
+    const { platform, triggers } = this.options;
+    if (this.#recordBytes < triggers.recordBytesMax) {
+      if (triggers.intervalMs > 0)
+        this.#task.trigger(this.#lastMs + triggers.intervalMs - platform.clock.monotonicMs());
+    } else if (!this.#task.isRunning) void this.#task.runNow();
   }
 
   /** Starts no further snapshots. The metadata log aborts one that is in progress. */
   close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
-  }
-
-  #armTimer(): void {
-    const { platform, triggers } = this.options;
-    if (this.#timer !== undefined || triggers.intervalMs === 0 || this.#isClosed) return;
-    const dueMs = Math.max(0, this.#lastMs + triggers.intervalMs - platform.clock.monotonicMs());
-    this.#timer = platform.timers.after(dueMs, () => {
-      this.#timer = undefined;
-      this.#generate('time');
-    });
+    this.#task.close();
   }
 
   #restart(): void {
     this.#hasNewRecords = false;
     this.#recordBytes = 0;
     this.#lastMs = this.options.platform.clock.monotonicMs();
-    this.#timer?.cancel();
-    this.#timer = undefined;
   }
 
-  #generate(reason: 'bytes' | 'time'): void {
-    if (!this.#hasNewRecords || this.#isBusy || this.#isClosed) return;
-    const snapshot = this.options.snapshot();
-    if (snapshot === undefined) return;
+  #generate(): Promise<void> | undefined {
+    const snapshot = this.#hasNewRecords ? this.options.snapshot() : undefined;
+    if (snapshot === undefined) return undefined;
+    const reason = this.#recordBytes >= this.options.triggers.recordBytesMax ? 'bytes' : 'time';
     this.#restart();
-    this.#isBusy = true;
-    void this.#write(snapshot, reason).finally(() => (this.#isBusy = false));
+    return this.#write(snapshot, reason);
   }
 
   async #write({ id, records }: NewSnapshot, reason: 'bytes' | 'time'): Promise<void> {
@@ -104,8 +93,10 @@ export class SnapshotGenerator {
     const written = await this.options.metadataLog.createSnapshot(id, records);
     const facts = { offset: id.offset, epoch: id.epoch, reason, tookMs: Math.round(clock.monotonicMs() - beganMs) };
     if (written.ok) logger.info('wrote metadata snapshot', facts);
-    else if (written.error.code === 'KAFKA_STORAGE_ERROR')
+    else if (written.error.code === 'KAFKA_STORAGE_ERROR') {
       logger.warn('failed to write metadata snapshot; retrying when the next snapshot is due', facts);
+      this.#task.fail(written.error.message);
+    }
     // Another component of this process may have just written the same snapshot.
     else
       logger.debug(

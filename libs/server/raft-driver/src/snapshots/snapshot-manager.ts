@@ -1,6 +1,6 @@
 import type { PartitionLog } from '@milena/log-store';
 import { failure, type OffsetAndEpoch, type Result } from '@milena/model';
-import type { Platform, Timer } from '@milena/platform';
+import { BackgroundTask, type Platform } from '@milena/platform';
 import type { Raft } from '@milena/raft';
 import { cleanLog, type MetadataRetention } from '../log/clean-log';
 import { QuorumStability } from '../quorum-stability';
@@ -9,7 +9,7 @@ import { installSnapshot, makeSnapshot } from './snapshot-work';
 import { verifySnapshot } from './verify-snapshot';
 
 export interface SnapshotManagerOptions {
-  readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger' | 'meter'>;
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;
   readonly raft: Pick<Raft, 'highWatermark' | 'votersAt' | 'leadership'>;
@@ -28,8 +28,8 @@ export interface SnapshotManagerOptions {
  */
 export class SnapshotManager {
   readonly #options: SnapshotManagerOptions;
-  #cleaningTimer: Timer | undefined;
-  /** Settles when all work in progress has completed. */
+  readonly #retention: BackgroundTask;
+  /** Settles when all work on snapshots has completed. */
   #work: Promise<unknown> = Promise.resolve();
   #isMaking = false;
   #isVerifying = false;
@@ -37,11 +37,16 @@ export class SnapshotManager {
 
   constructor(options: SnapshotManagerOptions) {
     this.#options = options;
+    this.#retention = new BackgroundTask(options.platform, {
+      name: 'metadata-log-retention',
+      intervalMs: options.retention.periodMs,
+      run: () => this.#clean().catch(options.onFatal),
+    });
   }
 
   /** Starts the periodic retention check. */
   start(): void {
-    this.#cleanLater();
+    this.#retention.trigger(this.#options.retention.periodMs);
   }
 
   /** See MetadataLog.createSnapshot. */
@@ -90,21 +95,12 @@ export class SnapshotManager {
   /** Starts no new work, and aborts a snapshot that is being written. */
   close(): void {
     this.#closed = true;
-    this.#cleaningTimer?.cancel();
+    this.#retention.close();
   }
 
   /** Resolves when no work is in progress. */
   async idle(): Promise<void> {
-    await this.#work;
-  }
-
-  #cleanLater(): void {
-    if (this.#closed) return;
-    const { platform, retention, onFatal } = this.#options;
-    this.#cleaningTimer = platform.timers.after(retention.periodMs, () => {
-      const cleaning = this.#clean().then(() => this.#cleanLater(), onFatal);
-      this.#work = Promise.allSettled([this.#work, cleaning]);
-    });
+    await Promise.all([this.#work, this.#retention.ended()]);
   }
 
   async #clean(): Promise<void> {

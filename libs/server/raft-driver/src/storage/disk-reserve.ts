@@ -1,4 +1,4 @@
-import { DiskError, type Disk, type DiskFile, type Platform, type Timer } from '@milena/platform';
+import { BackgroundTask, DiskError, type Disk, type DiskFile, type Platform } from '@milena/platform';
 
 /** Name of the ballast file, in the metadata log's directory. */
 export const RESERVE_FILE = 'reserve';
@@ -10,7 +10,7 @@ const CHUNK_BYTES = 256 * 1024;
 const DISK_PART = 1 / 32;
 
 export interface DiskReserveOptions {
-  readonly platform: Pick<Platform, 'disk' | 'random' | 'timers' | 'logger'>;
+  readonly platform: Pick<Platform, 'disk' | 'random' | 'clock' | 'timers' | 'logger' | 'meter'>;
   /** Path of the ballast file. */
   readonly path: string;
   readonly sizeInBytes: number;
@@ -23,28 +23,34 @@ export interface DiskReserveOptions {
 export class DiskReserve {
   /** Wraps the platform's disk: an operation that runs out of space deletes the ballast file and is retried. */
   readonly disk: Disk;
+  readonly #task: BackgroundTask;
   #isThere = false;
-  #timer: Timer | undefined;
 
   constructor(private readonly options: DiskReserveOptions) {
     this.disk = this.#relieved(options.platform.disk);
+    this.#task = new BackgroundTask(options.platform, { name: 'metadata-disk-reserve', run: () => this.#tryFill() });
   }
 
   /** Creates the ballast file, now or once the disk has enough free space. Its directory must exist. */
   fill(): void {
-    const { disk, timers, logger } = this.options.platform;
+    void this.#task.runNow();
+  }
+
+  close(): void {
+    this.#task.close();
+  }
+
+  #tryFill(): void {
+    const { disk, logger } = this.options.platform;
     try {
       this.#isThere = this.#write();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       logger.warn('failed to reserve disk space for the metadata log; continuing and retrying later', { error });
+      this.#task.fail(error.message);
       disk.removeFile(this.options.path);
     }
-    if (!this.#isThere) this.#timer = timers.after(REFILL_MS, () => this.fill());
-  }
-
-  close(): void {
-    this.#timer?.cancel();
+    if (!this.#isThere) this.#task.trigger(REFILL_MS);
   }
 
   /** Writes the ballast file if there is enough free space. Returns whether any space is reserved. */
@@ -75,7 +81,7 @@ export class DiskReserve {
     platform.logger.error('the disk is full: released the space reserved for the metadata log; retrying the write', {
       cause,
     });
-    this.#timer = platform.timers.after(REFILL_MS, () => this.fill());
+    this.#task.trigger(REFILL_MS);
     return true;
   }
 

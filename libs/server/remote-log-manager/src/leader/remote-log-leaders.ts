@@ -1,4 +1,4 @@
-import { ConcurrencyLimiter, TimeSlicer, Waiters } from '@milena/platform';
+import { BackgroundTask, ConcurrencyLimiter, TimeSlicer, Waiters } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import { FailureStreak } from '../failure-streak';
 import type { AttemptFailure } from './attempts';
@@ -13,11 +13,11 @@ export class RemoteLogLeaders {
   readonly #backoffs = new Waiters();
   /** The partitions whose leadership this broker is handing over, or has handed over, because of a gap. */
   readonly #resigned = new WeakSet<Partition>();
-  #isPolling = false;
-  #isClosed = false;
+  readonly #poller: BackgroundTask;
 
   constructor(private readonly context: BrokerContext) {
-    const { server } = context;
+    const { platform, server } = context;
+    this.#poller = new BackgroundTask(platform, { name: 'remote-log-poll', run: () => this.#pollDue() });
     this.#queues = {
       uploads: {
         limiter: new ConcurrencyLimiter(() => server().number('remote.log.manager.copier.thread.pool.size')),
@@ -41,7 +41,7 @@ export class RemoteLogLeaders {
   /** Ends or begins the leadership of a partition at once, and looks for its work later, outside the caller's operation. */
   changed(partition: Partition): void {
     const { role, settings, tiering, leader } = partition;
-    const isLeader = !this.#isClosed && (role === 'leader' || role === 'restarting');
+    const isLeader = !this.#poller.isClosed && (role === 'leader' || role === 'restarting');
     const isWanted = isLeader && (settings.tiering !== undefined || tiering.committed !== undefined);
     const known = this.#leaders.get(partition);
     if (known !== undefined && (!isWanted || known.leaderEpoch !== leader.leaderEpoch)) this.removed(partition);
@@ -50,7 +50,7 @@ export class RemoteLogLeaders {
     if (!this.#leaders.has(partition))
       this.#leaders.set(partition, new RemoteLogLeader(this.context, partition, this.#queues));
     this.#due.add(partition);
-    if (!this.#isPolling) void this.#pollDue();
+    this.#poller.trigger();
   }
 
   removed(partition: Partition): void {
@@ -59,7 +59,7 @@ export class RemoteLogLeaders {
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.#poller.close();
     for (const partition of this.#leaders.keys()) this.removed(partition);
     this.#backoffs.wake();
   }
@@ -73,9 +73,7 @@ export class RemoteLogLeaders {
   }
 
   async #pollDue(): Promise<void> {
-    this.#isPolling = true;
     const slicer = new TimeSlicer(this.context.platform);
-    await slicer.pause();
     for (const partition of this.#due) {
       this.#due.delete(partition);
       const leader = this.#leaders.get(partition);
@@ -83,7 +81,6 @@ export class RemoteLogLeaders {
       leader?.poll();
       if (slicer.isDue()) await slicer.pause();
     }
-    this.#isPolling = false;
   }
 
   /**

@@ -3,23 +3,20 @@ import type { EffectiveServerConfig } from '@milena/config-schema';
 import type { Compaction } from '@milena/log-store';
 import { invariant, type Offset } from '@milena/model';
 import {
+  BackgroundTask,
   DiskError,
-  type Clock,
   type Compressor,
   type Logger,
   type Random,
-  type Timer,
-  type Timers,
+  type TaskPlatform,
 } from '@milena/platform';
 import { Throttler } from '../log-dirs/throttler';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
 import { chooseLog, cleanableLog, type CleanableLog } from './choose-log';
 
-export interface LogCleanerOptions {
+export interface LogCleanerOptions extends TaskPlatform {
   readonly hosted: HostedPartitions;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly random: Random;
   readonly compressor: Compressor;
   readonly logger: Logger;
@@ -49,16 +46,22 @@ export class LogCleaner {
   readonly #uncleanable = new WeakSet<Partition>();
   /** For each log, the last tombstone or marker that its latest compaction retained only for another replica. */
   readonly #lastOverdueOffsets = new WeakMap<Partition, Offset | undefined>();
-  #timer: Timer | undefined;
+  readonly #task: BackgroundTask;
   #last: LastCompaction | undefined;
   #lastRunMs: number;
-  #isClosed = false;
 
   constructor(private readonly options: LogCleanerOptions) {
     const { clock, timers, server } = options;
     const bytesPerSecondMax = (): number => server().number('log.cleaner.io.max.bytes.per.second');
     this.#throttler = new Throttler({ clock, timers, bytesPerSecondMax });
     this.#lastRunMs = clock.monotonicMs();
+    this.#task = new BackgroundTask(options, {
+      name: 'log-cleaner',
+      run: () => {
+        this.#startCompactions();
+        this.start();
+      },
+    });
   }
 
   get last(): LastCompaction | undefined {
@@ -122,11 +125,7 @@ export class LogCleaner {
   }
 
   start(): void {
-    const backoffMs = this.options.server().number('log.cleaner.backoff.ms');
-    this.#timer = this.options.timers.after(Math.max(1, backoffMs), () => {
-      this.#startCompactions();
-      this.start();
-    });
+    this.#task.trigger(Math.max(1, this.options.server().number('log.cleaner.backoff.ms')));
   }
 
   /** Compacts what is due without waiting for the backoff; resolves when no compaction is running any more. */
@@ -137,8 +136,7 @@ export class LogCleaner {
 
   /** Aborts running compactions and resolves when they have stopped. */
   async close(): Promise<void> {
-    this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#task.close();
     this.#throttler.close();
     await Promise.all(this.#running.values());
   }
@@ -147,7 +145,7 @@ export class LogCleaner {
     const { clock, server } = this.options;
     this.#lastRunMs = clock.monotonicMs();
     const config = server();
-    if (this.#isClosed || !config.boolean('log.cleaner.enable')) return;
+    if (this.#task.isClosed || !config.boolean('log.cleaner.enable')) return;
     const idle = config.number('log.cleaner.threads') - this.#running.size;
     for (let count = 0; count < idle; count += 1) {
       const free = this.cleanable().filter(

@@ -1,4 +1,4 @@
-import { DiskError } from '@milena/platform';
+import { DiskError, noMeter } from '@milena/platform';
 import { createMemoryDisk, createRecordingLogger, createVirtualTime } from '@milena/platform/testing';
 import { DiskSpaceMonitor } from './disk-space-monitor';
 
@@ -17,7 +17,8 @@ function setUp({ usedBytes = 0, reserveBytes = 100 } = {}) {
     disk,
     path: '/',
     reserveBytes,
-    timers: time.timers,
+    ...time,
+    meter: noMeter,
     logger,
     onFull: () => looks.push(time.clock.monotonicMs()),
   });
@@ -46,10 +47,10 @@ describe('disk space monitor', () => {
       const batchBytes = 2 ** 20;
       let freeBytes = totalBytes;
       const disk = Object.assign(createMemoryDisk(), { space: () => ({ totalBytes, freeBytes }) });
-      const options = { disk, path: '/', reserveBytes, logger: createRecordingLogger(), onFull: () => undefined };
+      const options = { disk, path: '/', reserveBytes, logger: createRecordingLogger(), onFull() {} };
       let writing = Array.from(
         { length: 16 },
-        () => new DiskSpaceMonitor({ ...options, timers: createVirtualTime().timers }),
+        () => new DiskSpaceMonitor({ ...options, ...createVirtualTime(), meter: noMeter }),
       );
       for (const monitor of writing) monitor.check();
       while (writing.length > 0)

@@ -1,5 +1,5 @@
 import { DISK_RESERVE_RESUME_FACTOR, diskReserveBytes } from '@milena/config-schema';
-import { DiskError, type Disk, type DiskSpace, type Logger, type Timer, type Timers } from '@milena/platform';
+import { BackgroundTask, DiskError, type Disk, type DiskSpace, type Logger, type TaskPlatform } from '@milena/platform';
 
 /** Interval between periodic checks of the free space. */
 const CHECK_INTERVAL_MS = 1_000;
@@ -11,13 +11,12 @@ const REREAD = { reserveShare: 1 / 64, bytesMin: 256 * 1024 } as const;
 /** Used if the file system does not report its size. A full disk is then detected only by a failing write. */
 const UNKNOWN: DiskSpace = { totalBytes: Infinity, freeBytes: Infinity };
 
-export interface DiskSpaceMonitorOptions {
+export interface DiskSpaceMonitorOptions extends TaskPlatform {
   readonly disk: Disk;
   /** Path of the log directory. */
   readonly path: string;
   /** `log.dir.reserve.bytes`. */
   readonly reserveBytes: number;
-  readonly timers: Timers;
   readonly logger: Logger;
   /** Called after each check that finds the disk full, so that retention can free space. */
   readonly onFull: () => void;
@@ -34,10 +33,13 @@ export class DiskSpaceMonitor {
   #freeBytes = Infinity;
   #bytesSinceReread = 0;
   #isFull = false;
-  #timer: Timer | undefined;
+  readonly #task: BackgroundTask;
   #waiting: (() => void)[] = [];
 
-  constructor(private readonly options: DiskSpaceMonitorOptions) {}
+  constructor(private readonly options: DiskSpaceMonitorOptions) {
+    const run = (): void => this.check();
+    this.#task = new BackgroundTask(options, { name: 'disk-space-check', run, intervalMs: CHECK_INTERVAL_MS });
+  }
 
   /** Whether the disk counts as full, so that produce requests are rejected. */
   get isFull(): boolean {
@@ -54,12 +56,11 @@ export class DiskSpaceMonitor {
   }
 
   start(): void {
-    this.check();
-    this.#timer = this.options.timers.after(CHECK_INTERVAL_MS, () => this.start());
+    void this.#task.runNow();
   }
 
   close(): void {
-    this.#timer?.cancel();
+    this.#task.close();
   }
 
   /** Whether `bytes` of produced records may be written. If so, they are deducted from the free space. */
@@ -126,6 +127,8 @@ export class DiskSpaceMonitor {
     const { freeBytes, totalBytes } = this.#space;
     const found = { path, freeBytes, totalBytes, reserveBytes: this.reserveBytes, ...facts };
     if (isFull) logger.error('disk is full, rejecting produce requests until space is freed', found);
-    else logger.info('disk has free space again, accepting produce requests', found);
+    else {
+      logger.info('disk has free space again, accepting produce requests', found);
+    }
   }
 }

@@ -1,6 +1,6 @@
 import type { MachineLookup, Offset, Uuid } from '@milena/model';
 import type { MissingRecords, PartitionLog, RemoteReader } from '@milena/log-store';
-import type { Clock, Logger, Timers } from '@milena/platform';
+import type { Clock, Logger, Meter, Timers } from '@milena/platform';
 import type { BrokerDirectory } from '../log-dirs/broker-directory';
 import type { NewProducersOptions } from './new-producers';
 import type { TopicSettings } from './topic-settings';
@@ -25,5 +25,6 @@ export interface ReplicaOptions extends NewProducersOptions {
   readonly remoteReader: RemoteReader | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly meter: Meter;
   readonly logger: Logger;
 }

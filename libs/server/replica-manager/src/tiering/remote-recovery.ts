@@ -2,7 +2,6 @@ import { MalformedInput } from '@milena/bytes';
 import { decodeProducerSnapshot } from '@milena/log-store';
 import {
   addOffset,
-  exponentialBackoffMs,
   failure,
   hasRemoteRecords,
   invariant,
@@ -12,7 +11,7 @@ import {
   type RemoteLogState,
   type Result,
 } from '@milena/model';
-import { DiskError, type Timer } from '@milena/platform';
+import { BackgroundTask, DiskError } from '@milena/platform';
 import type { EpochEntry } from '@milena/replication';
 import type { LocalReplica } from '../replica/local-replica';
 import { encodeLostMarkers, producersWithLostMarker, type RemoteTransactions } from './lost-markers';
@@ -52,24 +51,26 @@ interface DownloadedPoint extends RemoteTransactions {
  * lost leader epochs. Each needs the state at the remote end, and is retried until the store provides it.
  */
 export class RemoteRecovery {
-  #status: RemoteRecoveryStatus | undefined;
-  #retry: Timer | undefined;
-  #failures = 0;
+  readonly #task: BackgroundTask;
+  /** Wall clock time at which the wait for the store began; undefined unless the replica waits. */
+  #sinceMs: number | undefined;
   #lostDownloads = 0;
   /** Set while this follower is to skip records that the remote log has; see `skipAhead`. */
   #skip: { readonly leaderLocalStart: number | undefined } | undefined;
   #fetchDelayedUntilMs = -Infinity;
   #hasRestoredEpochs = false;
-  #isClosed = false;
 
   constructor(
     private readonly replica: LocalReplica,
     private readonly owner: RecoveryOwner,
-  ) {}
+  ) {
+    const run = (): Promise<void> => this.#attempt();
+    this.#task = new BackgroundTask(replica.options, { name: 'remote-log-recovery', run, backoff: BACKOFF });
+  }
 
   /** Undefined unless the replica waits for the store. */
   get status(): RemoteRecoveryStatus | undefined {
-    return this.#status;
+    return this.#sinceMs === undefined ? undefined : { sinceMs: this.#sinceMs, lastError: this.#task.lastError };
   }
 
   /** Whether the replica has lost leader epochs that the remote log has. */
@@ -79,7 +80,7 @@ export class RemoteRecovery {
 
   /** Whether this follower must not fetch yet. */
   delaysFetch(nowMs: number): boolean {
-    return this.replica.log.isRestarting || (this.#status !== undefined && nowMs < this.#fetchDelayedUntilMs);
+    return this.replica.log.isRestarting || (this.#sinceMs !== undefined && nowMs < this.#fetchDelayedUntilMs);
   }
 
   /**
@@ -88,7 +89,7 @@ export class RemoteRecovery {
    * fetch, which then waits.
    */
   skipAhead(leaderLocalStart: number | undefined): void {
-    if (leaderLocalStart === undefined && this.#status === undefined)
+    if (leaderLocalStart === undefined && this.#sinceMs === undefined)
       this.#fetchDelayedUntilMs = this.replica.options.clock.monotonicMs() + FIRST_FETCH_DELAY_MS;
     this.#skip = { leaderLocalStart: leaderLocalStart ?? this.#skip?.leaderLocalStart };
     this.start();
@@ -96,22 +97,20 @@ export class RemoteRecovery {
 
   /** Starts to recover whatever needs it, unless that is in progress. */
   start(): void {
-    if (this.#status !== undefined) return;
+    if (this.#sinceMs !== undefined) return;
     if (this.#pending() === undefined) return this.#finish();
-    this.#status = { sinceMs: this.replica.options.clock.wallMs(), lastError: undefined };
+    this.#sinceMs = this.replica.options.clock.wallMs();
     // Not inside the metadata change or the fetch response that caused it.
-    this.#retry = this.replica.options.timers.after(0, () => void this.#attempt());
+    this.#task.trigger();
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#retry?.cancel();
+    this.#task.close();
     this.#finish();
   }
 
   #finish(): void {
-    this.#status = undefined;
-    this.#failures = 0;
+    this.#sinceMs = undefined;
     this.#lostDownloads = 0;
     this.#skip = undefined;
   }
@@ -119,7 +118,7 @@ export class RemoteRecovery {
   /** Returns the remote log if there is something to recover from it. */
   #pending(): RemoteLogState | undefined {
     const { remoteLog } = this.owner;
-    if (remoteLog === undefined || this.#isClosed) return undefined;
+    if (remoteLog === undefined || this.#task.isClosed) return undefined;
     const isElected = this.replica.role === 'restarting';
     return isElected || this.#mustRestart(remoteLog) || this.lacksEpochs ? remoteLog : undefined;
   }
@@ -133,21 +132,19 @@ export class RemoteRecovery {
   async #attempt(): Promise<void> {
     for (let remote = this.#pending(); remote !== undefined; remote = this.#pending()) {
       const recovered = await this.#recover(remote);
-      if (!recovered.ok && !this.#isClosed) return this.#failed(recovered.error.message);
+      if (!recovered.ok && !this.#task.isClosed) return this.#failed(recovered.error.message);
     }
     this.#finish();
   }
 
   #failed(reason: string): void {
     const { options } = this.replica;
-    if (this.#status?.lastError === undefined) {
+    if (this.#task.lastError === undefined) {
       const facts = { ...options.topicPartition, role: this.replica.role, reason };
       options.logger.error('failed to recover replica from the remote log; retrying', facts);
     }
-    this.#status = { sinceMs: this.#status?.sinceMs ?? options.clock.wallMs(), lastError: reason };
     this.#fetchDelayedUntilMs = -Infinity;
-    this.#retry = options.timers.after(exponentialBackoffMs(BACKOFF, this.#failures), () => void this.#attempt());
-    this.#failures += 1;
+    this.#task.fail(reason);
   }
 
   /** Takes one step. The role, the log and the remote log may all change during each wait. */
@@ -163,7 +160,7 @@ export class RemoteRecovery {
     if (current !== remote && !isStillRemote) return success(undefined);
     if (this.#mustRestart(remote)) {
       const restarted = await this.#restart(point, current, mayHaveLastCopy);
-      if (!restarted.ok || this.#isClosed) return restarted;
+      if (!restarted.ok || this.#task.isClosed) return restarted;
       this.#skip = undefined;
     } else if (this.lacksEpochs) {
       this.replica.log.tiering.restoreEpochs(point.epochs);
@@ -272,7 +269,7 @@ export class RemoteRecovery {
       return success(undefined);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      if (!this.#isClosed) events.onDiskError(error);
+      if (!this.#task.isClosed) events.onDiskError(error);
       return failure('KAFKA_STORAGE_ERROR', error.message);
     }
   }

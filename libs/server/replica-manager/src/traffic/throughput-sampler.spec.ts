@@ -1,3 +1,4 @@
+import { noMeter } from '@milena/platform';
 import { createVirtualTime } from '@milena/platform/testing';
 import { BrokerTraffic } from './broker-traffic';
 import { ThroughputSampler } from './throughput-sampler';
@@ -9,7 +10,8 @@ function sampling() {
   const time = createVirtualTime();
   const traffic = new BrokerTraffic();
   const existing = new Set(['a', 'b']);
-  const sampler = new ThroughputSampler({ ...time, traffic, topicExists: (topic) => existing.has(topic) });
+  const topicExists = (topic: string): boolean => existing.has(topic);
+  const sampler = new ThroughputSampler({ ...time, meter: noMeter, traffic, topicExists });
   sampler.start();
   return { time, traffic, existing, sampler };
 }

@@ -1,9 +1,10 @@
 import { THROUGHPUT_SAMPLE_SECONDS, type Plain } from '@milena/cluster-protocol';
-import type { Platform, Timer } from '@milena/platform';
+import { BackgroundTask, type TaskPlatform } from '@milena/platform';
 import type { GetThroughputRequest, GetThroughputResponse, ThroughputSample } from '@milena/proto/broker/broker_state';
 import type { BrokerTraffic, TopicTraffic } from './broker-traffic';
 
 const SAMPLES_MAX = 60;
+const INTERVAL_MS = THROUGHPUT_SAMPLE_SECONDS * 1_000;
 
 /** The rates of one set of counters. It is updated in place, which keeps a sample of 10,000 topics short. */
 class Rates {
@@ -32,7 +33,7 @@ class Rates {
   }
 }
 
-interface ThroughputSamplerOptions extends Pick<Platform, 'clock' | 'timers'> {
+interface ThroughputSamplerOptions extends TaskPlatform {
   readonly traffic: BrokerTraffic;
   readonly topicExists: (topic: string) => boolean;
 }
@@ -45,23 +46,23 @@ export class ThroughputSampler {
   readonly #total: Rates;
   #samples: readonly Plain<ThroughputSample>[] = [];
   readonly #topics = new Map<string, Rates>();
-  #timer: Timer | undefined;
+  readonly #task: BackgroundTask;
+  /** When the current sample began, on the monotonic clock. */
+  #sinceMs = 0;
 
   constructor(private readonly options: ThroughputSamplerOptions) {
     this.#total = new Rates(options.traffic.all);
+    const run = (): void => this.#sample();
+    this.#task = new BackgroundTask(options, { name: 'throughput-sample', run, intervalMs: INTERVAL_MS });
   }
 
   start(): void {
-    const { clock, timers } = this.options;
-    const startMs = clock.monotonicMs();
-    this.#timer = timers.after(THROUGHPUT_SAMPLE_SECONDS * 1_000, () => {
-      this.#sample((clock.monotonicMs() - startMs) / 1_000);
-      this.start();
-    });
+    this.#sinceMs = this.options.clock.monotonicMs();
+    this.#task.trigger(INTERVAL_MS);
   }
 
   close(): void {
-    this.#timer?.cancel();
+    this.#task.close();
   }
 
   read({ topics, allTopics }: Plain<GetThroughputRequest>): Plain<GetThroughputResponse> {
@@ -74,8 +75,11 @@ export class ThroughputSampler {
     return { samples: this.#samples, topics: active };
   }
 
-  #sample(seconds: number): void {
-    const { traffic, topicExists } = this.options;
+  #sample(): void {
+    const { clock, traffic, topicExists } = this.options;
+    const nowMs = clock.monotonicMs();
+    const seconds = (nowMs - this.#sinceMs) / 1_000;
+    this.#sinceMs = nowMs;
     this.#total.update(seconds);
     this.#samples = [this.#total.sample, ...this.#samples].slice(0, SAMPLES_MAX);
     const counted = traffic.topics({ has: topicExists });

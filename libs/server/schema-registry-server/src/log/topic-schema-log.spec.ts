@@ -1,7 +1,7 @@
 import { FakeCluster } from '@milena/kafka-client/testing';
 import { createTopics, describeConfigs, fetch, listOffsets, metadata, produce } from '@milena/kafka-protocol';
 import { errorCode, offset, timestampMs, uuidFromBytes, type ErrorName } from '@milena/model';
-import { silentLogger } from '@milena/platform';
+import { noMeter, silentLogger } from '@milena/platform';
 import { decodeRecords, encodeBatch } from '@milena/record-batch';
 import type { SchemaLogRecord } from './schema-log';
 import { TopicSchemaLog, type TopicSchemaLogOptions } from './topic-schema-log';
@@ -88,7 +88,7 @@ class Brokers extends FakeCluster {
   open(options: Partial<TopicSchemaLogOptions> = {}) {
     const defaults = { topic: TOPIC, replicationFactor: undefined, registeredBrokers: () => 3, timeoutMs: 2_000 };
     const log = new TopicSchemaLog<Set<string>>(
-      { client: this.client(), logger: silentLogger, ...defaults, ...options },
+      { client: this.client(), logger: silentLogger, meter: noMeter, ...defaults, ...options },
       {
         createState: () => new Set(),
         apply: (keys, { key, value }) => void (value === null ? keys.delete(`${key}`) : keys.add(`${key}`)),

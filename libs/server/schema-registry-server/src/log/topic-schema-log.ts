@@ -1,6 +1,6 @@
 import { PartitionClient, type AppendOutcome } from '@milena/kafka-client';
 import { exponentialBackoffMs, failure, success, type Failure, type Result } from '@milena/model';
-import { pause, Waiters, type TraceContext } from '@milena/platform';
+import { BackgroundTask, pause, Waiters, type Meter, type TraceContext } from '@milena/platform';
 import { LogReader } from './log-reader';
 import type { SchemaLog, SchemaLogConsumer, SchemaLogRecord, SchemaLogView } from './schema-log';
 import { checkSchemasTopic, createSchemasTopic, type SchemasTopicOptions } from './schemas-topic';
@@ -8,10 +8,12 @@ import { checkSchemasTopic, createSchemasTopic, type SchemasTopicOptions } from 
 const BACKOFF = { initialMs: 25, maxMs: 500 };
 /** Interval at which the topic's configuration is checked again. */
 const CHECK_INTERVAL_MS = 10_000;
+const CHECK_BACKOFF = { initialMs: 1_000, maxMs: 1_000 };
 /** How long a round of `catchUp` waits for the reader before it looks for a newer leader. */
 const ROUND_MS = 1_000;
 
 export interface TopicSchemaLogOptions extends SchemasTopicOptions {
+  readonly meter: Meter;
   /** How long `catchUp` may take. */
   readonly timeoutMs: number;
   /** The log follows the topic once this has resolved, e.g. when the client knows a broker. Default: at once. */
@@ -22,6 +24,7 @@ export interface TopicSchemaLogOptions extends SchemasTopicOptions {
 export class TopicSchemaLog<State> implements SchemaLog<State> {
   readonly #partition: PartitionClient;
   readonly #reader: LogReader<State>;
+  readonly #checks: BackgroundTask;
   /** Callers that wait for the reader. */
   readonly #progress = new Waiters<() => boolean>();
   /** Callers of `catchUp`, each with the first round that begins after its call. */
@@ -39,7 +42,19 @@ export class TopicSchemaLog<State> implements SchemaLog<State> {
   ) {
     this.#partition = new PartitionClient(options.client, { topic: options.topic, partition: 0 });
     this.#reader = new LogReader(this.#partition, consumer);
+    const { clock, timers } = options.client.options.platform;
+    const platform = { clock, timers, meter: options.meter };
+    this.#checks = new BackgroundTask(platform, {
+      name: 'schemas-topic-check',
+      intervalMs: CHECK_INTERVAL_MS,
+      backoff: CHECK_BACKOFF,
+      run: async () => {
+        const checked = await this.#check();
+        if (!checked.ok) this.#checks.fail(checked.error.message);
+      },
+    });
     options.client.closed.addEventListener('abort', () => {
+      this.#checks.close();
       this.#callers.expire();
       this.#progress.expire();
     });
@@ -99,7 +114,7 @@ export class TopicSchemaLog<State> implements SchemaLog<State> {
         const created = await createSchemasTopic(this.options);
         if (!created.ok) read = created;
       }
-      if (!isLoaded && this.view !== undefined) void this.#checkPeriodically();
+      if (!isLoaded && this.view !== undefined) void this.#checks.runNow();
       // The first failures are the normal course of a leader change.
       if (!read.ok && failures >= 5 && (failures === 5 || read.error.code !== this.#readProblem?.code))
         logger.warn('failed to read schemas topic', { topic, error: read.error.message });
@@ -107,13 +122,6 @@ export class TopicSchemaLog<State> implements SchemaLog<State> {
       this.#progress.wake((isDue) => isDue());
       failures = read.ok ? 0 : failures + 1;
       if (failures > 0) await this.#pause(exponentialBackoffMs(BACKOFF, failures - 1));
-    }
-  }
-
-  async #checkPeriodically(): Promise<void> {
-    while (!this.#isClosed) {
-      const checked = await this.#check();
-      await this.#pause(checked.ok ? CHECK_INTERVAL_MS : ROUND_MS);
     }
   }
 

@@ -2,13 +2,13 @@ import { callController } from '@milena/broker-lifecycle';
 import { announceZkBrokerRpc } from '@milena/cluster-protocol';
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/controller-client';
 import type { Endpoint, Uuid } from '@milena/model';
-import type { Connector, Platform, Timer } from '@milena/platform';
+import { BackgroundTask, type Connector, type Platform } from '@milena/platform';
 
 const INTERVAL_MS = 1_000;
 const CALL_TIMEOUT_MS = 2_000;
 
 export interface BrokerAnnouncerOptions {
-  readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger'>;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger' | 'meter'>;
   readonly connector: Connector;
   /** The controllers of the KRaft quorum. */
   readonly quorum: readonly Endpoint[];
@@ -24,35 +24,39 @@ export interface BrokerAnnouncerOptions {
  */
 export class BrokerAnnouncer {
   readonly #channel: ActiveControllerChannel;
-  #timer: Timer | undefined;
+  readonly #task: BackgroundTask;
   /** Error code of the previous announcement, so that only a change is logged. */
   #lastOutcome: string | undefined;
-  #isClosed = false;
 
   constructor(private readonly options: BrokerAnnouncerOptions) {
     const metadataLog = { leader: () => ({ leaderId: undefined, epoch: 0 }), highWatermark: () => undefined };
     this.#channel = createActiveControllerChannel({ ...options, metadataLog, bootstrap: options.quorum });
+    this.#task = new BackgroundTask(options.platform, {
+      name: 'zookeeper-broker-announcement',
+      intervalMs: INTERVAL_MS,
+      run: () => this.#send(),
+    });
   }
 
   /** Announces the broker now, and then periodically until `close`. */
-  async announce(): Promise<void> {
-    const brokerEpoch = this.options.brokerEpoch();
-    if (brokerEpoch !== undefined) await this.#send(brokerEpoch);
-    if (!this.#isClosed) this.#timer = this.options.platform.timers.after(INTERVAL_MS, () => void this.announce());
+  announce(): Promise<void> {
+    return this.#task.runNow();
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#task.close();
     this.#channel.close();
   }
 
-  async #send(brokerEpoch: number): Promise<void> {
+  async #send(): Promise<void> {
+    const brokerEpoch = this.options.brokerEpoch();
+    if (brokerEpoch === undefined) return;
     const { platform, clusterId, nodeId } = this.options;
     const request = { clusterId, brokerId: nodeId, brokerEpoch };
     const response = await callController(this.#channel, announceZkBrokerRpc, request, CALL_TIMEOUT_MS);
     const outcome = response.ok ? 'NONE' : response.error.code;
-    if (this.#isClosed || outcome === this.#lastOutcome) return;
+    if (!response.ok) this.#task.fail(response.error.message);
+    if (this.#task.isClosed || outcome === this.#lastOutcome) return;
     this.#lastOutcome = outcome;
     if (response.ok) platform.logger.info('announced the broker to the KRaft controller');
     else platform.logger.warn('failed to announce the broker to the KRaft controller; retrying', { ...response.error });
