@@ -122,7 +122,19 @@ function check(setting: Setting, cause: Cause, failAt: number, how: DiskFault['h
   if (role === 'restarting') expect(replica.isRecovering).toBe(true);
   if (role === 'leader' && failed === undefined && event.kind !== 'topic-changed')
     expect(replica.facts.highWatermark).toBeGreaterThanOrEqual(replica.facts.remoteLog?.endOffset ?? 0);
+  expect(state.isInterrupted).toBe(givesUp && how === 'full');
+  if (state.isInterrupted && event.kind === 'partition-changed') checkRetry(setting, cause, replica, event);
   return failed !== undefined;
+}
+
+/** An interrupted change that is sent again must end as if the disk had never been full. */
+function checkRetry(setting: Setting, cause: Cause, replica: ModelReplica, event: ReplicaEvent): void {
+  const undisturbed = replicaIn(setting)!;
+  undisturbed.send(cause(undisturbed)!);
+  replica.fault = undefined;
+  replica.send(event);
+  const outcome = ({ state, facts, leadsIn, announced }: ModelReplica) => ({ state, facts, leadsIn, announced });
+  expect(outcome(replica)).toEqual(outcome(undisturbed));
 }
 
 const SETTINGS = ROLES.flatMap((role) => TOPICS.flatMap((topic) => LOGS.map((log) => ({ role, topic, log }))));

@@ -43,6 +43,8 @@ export interface ReplicaState {
   readonly partition: PartitionState;
   /** Undefined unless the partition is or was a mirror. */
   readonly mirror: MirrorPartition | undefined;
+  /** Whether a full disk has interrupted the last change of the partition, which the owner must then send again. */
+  readonly isInterrupted: boolean;
   /** What follows the disk operation in progress; undefined if there is none. */
   readonly pending: { readonly onSuccess: Step; readonly onFailure: Step } | undefined;
 }
@@ -72,7 +74,8 @@ const NO_PARTITION: PartitionState = {
 /** Returns the state of a replica on broker `nodeId` that has seen no metadata yet. */
 export function initialReplicaState(nodeId: number): ReplicaState {
   const leader = { leaderId: NO_NODE, leaderEpoch: NO_EPOCH };
-  return { nodeId, role: 'follower', leader, partition: NO_PARTITION, mirror: undefined, pending: undefined };
+  const metadata = { leader, partition: NO_PARTITION, mirror: undefined };
+  return { nodeId, role: 'follower', ...metadata, isInterrupted: false, pending: undefined };
 }
 
 /**
@@ -129,13 +132,13 @@ function markMirrored(state: ReplicaState, facts: ReplicaFacts, change: Partitio
 function adopt(before: ReplicaState, facts: ReplicaFacts, { partition, mirror }: PartitionChange): ReplicaTransition {
   const isNewEpoch = partition.leaderEpoch !== before.leader.leaderEpoch;
   const leader = { leaderId: partition.leader, leaderEpoch: partition.leaderEpoch };
-  const state = { ...before, leader, partition, mirror };
-  const step = partition.leader === state.nodeId ? stepOfElected(state, isNewEpoch) : isNewEpoch ? follow : keepRole;
+  const state = { ...before, leader, partition, mirror, isInterrupted: false };
+  const step = partition.leader === state.nodeId ? stepOfElected(before, isNewEpoch) : isNewEpoch ? follow : keepRole;
   return precede({ kind: 'adopt-metadata', isNewEpoch }, step(state, facts));
 }
 
-function stepOfElected({ role }: ReplicaState, isNewEpoch: boolean): Step {
-  if (isNewEpoch || role === 'incomplete') return dropMissingRecords;
+function stepOfElected({ role, isInterrupted }: ReplicaState, isNewEpoch: boolean): Step {
+  if (isNewEpoch || isInterrupted || role === 'incomplete') return dropMissingRecords;
   return role === 'leader' ? updateLeader : catchUpWithRemoteLog;
 }
 
@@ -229,8 +232,16 @@ function announceLeader(state: ReplicaState): ReplicaTransition {
 
 // Disk operations and their failures.
 
-/** Requests a disk operation. `onFailure` follows if the disk is full; by default the replica then does not lead. */
-function onDisk(state: ReplicaState, operation: DiskOperation, onSuccess: Step, onFailure = follow): ReplicaTransition {
+/** The replica does not lead until the change is sent again. An election then starts over, at step 1. */
+const interrupt: Step = (state, facts) => follow({ ...state, isInterrupted: true }, facts);
+
+/** Requests a disk operation. `onFailure` follows if the disk is full. */
+function onDisk(
+  state: ReplicaState,
+  operation: DiskOperation,
+  onSuccess: Step,
+  onFailure = interrupt,
+): ReplicaTransition {
   invariant(state.pending === undefined, 'a replica has one disk operation at a time', { kind: operation.kind });
   return settle({ ...state, pending: { onSuccess, onFailure } }, { kind: 'run', operation });
 }
@@ -253,7 +264,7 @@ function goOffline(state: ReplicaState, ...afterwards: readonly ReplicaEffect[])
 }
 
 function stop(state: ReplicaState, role: ReplicaRole, error: ErrorName): ReplicaTransition {
-  const stopped = { ...state, role, pending: undefined };
+  const stopped = { ...state, role, isInterrupted: false, pending: undefined };
   return settle(stopped, { kind: 'stop-work' }, { kind: 'end-leadership', error }, { kind: 'announce-role' });
 }
 

@@ -153,7 +153,8 @@ export class BrokerReplicas implements ReplicaManager {
     this.#followers = new FollowerSessions(new Purgatory(platform, limits.parkedFetchMax));
     const reserveBytes = server.number('log.dir.reserve.bytes');
     const onFull = () => this.#maintenance.expire();
-    const diskSpace = { disk, clock, timers, meter, logger, reserveBytes, onFull };
+    const onFreed = () => this.#assignment.resumeInterrupted();
+    const diskSpace = { disk, clock, timers, meter, logger, reserveBytes, onFull, onFreed };
     const directories = options.logDirectories.map((opened) => new BrokerDirectory(opened, diskSpace));
     this.directories = new BrokerDirectories(directories, options.unopenedDirectories);
     const together = <T>(work: () => T): T => this.#deferFetchCompletion(work);

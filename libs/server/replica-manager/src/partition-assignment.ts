@@ -1,6 +1,6 @@
 import { isServerConfigChanged } from '@milena/broker-lifecycle';
 import type { PartitionLog } from '@milena/log-store';
-import type { MetadataDelta, MetadataImage, PartitionState } from '@milena/metadata';
+import { emptyImage, type MetadataDelta, type MetadataImage, type PartitionState } from '@milena/metadata';
 import {
   NO_NODE,
   topicPartitionName,
@@ -82,6 +82,8 @@ export interface PartitionAssignmentOptions {
  */
 export class PartitionAssignment {
   #isFirst = true;
+  /** The image that the hosted replicas have applied. */
+  #image = emptyImage;
   /** Partitions whose leader epoch changed in the delta that is being applied. */
   #leaderChanges: Partition[] = [];
   /** Partitions that the delta has closed, and whose logs are still to be deleted. */
@@ -98,6 +100,7 @@ export class PartitionAssignment {
    */
   *apply(delta: MetadataDelta, image: MetadataImage): Steps {
     const { together } = this.options;
+    this.#image = image;
     this.#leaderChanges = [];
     const added = together(() => this.#updateHosted(delta, image));
     // A new topic may have the name of a deleted one, and so its directories.
@@ -121,6 +124,21 @@ export class PartitionAssignment {
       partition.goOffline();
       fetchers.remove(partition);
     }
+  }
+
+  /** Repeats the changes that a full disk has interrupted. */
+  resumeInterrupted(): void {
+    const { hosted, fetchers, together } = this.options;
+    const image = this.#image;
+    const interrupted = [...hosted.all()].filter((each) => each.isInterrupted && !each.directory.diskSpace.isFull);
+    if (interrupted.length === 0) return;
+    together(() => {
+      for (const partition of interrupted) {
+        const state = image.partition(partition.topicId, partition.topicPartition.partition);
+        if (state !== undefined) this.#applyState(partition, state, image);
+      }
+      fetchers.update(interrupted, image);
+    });
   }
 
   /** Changes and closes the hosted replicas. Returns the replicas that this broker does not host yet. */

@@ -20,6 +20,8 @@ export interface DiskSpaceMonitorOptions extends TaskPlatform {
   readonly logger: Logger;
   /** Called after each check that finds the disk full, so that retention can free space. */
   readonly onFull: () => void;
+  /** Called when a disk that was full has free space again. */
+  readonly onFreed: () => void;
 }
 
 /**
@@ -129,6 +131,7 @@ export class DiskSpaceMonitor {
     if (isFull) logger.error('disk is full, rejecting produce requests until space is freed', found);
     else {
       logger.info('disk has free space again, accepting produce requests', found);
+      this.options.onFreed();
     }
   }
 }

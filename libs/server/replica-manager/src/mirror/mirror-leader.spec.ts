@@ -1,7 +1,7 @@
 import { materializeBytes } from '@milena/bytes';
 import { offset } from '@milena/model';
 import { TOPIC, valuesOf } from '../testing/cluster-fixture';
-import { MirroredTopic, sourceBatch, sourceMarker } from '../testing/mirrored-topic';
+import { MirroredTopic, mirrorPartitionRecord, sourceBatch, sourceMarker } from '../testing/mirrored-topic';
 import { replicaOn } from '../testing/transactional-writes';
 
 const PARTITION = { topic: TOPIC.name, partition: 0 };
@@ -34,6 +34,18 @@ describe('the leader of a mirror partition', () => {
     expect(writes).toMatchObject(Array(3).fill({ error: { code: 'NOT_LEADER_OR_FOLLOWER' } }));
     await topic.makeWritable();
     expect(events).toEqual(['began 10', 'ended 10', 'began 11', 'ended 11']);
+  });
+
+  it('finishes an election that a full disk has interrupted, once there is free space', async () => {
+    const topic = await MirroredTopic.on([1]);
+    // The partition has no files before its first record.
+    topic.disk(1).fail({ operation: 'open', code: 'ENOSPC', pathIncludes: TOPIC.name });
+    await topic.elect(1, [1], [mirrorPartitionRecord({ missedEndOffset: offset(7) })]);
+    await topic.time.advance(3_000);
+    expect(replicaOn(topic, 1).role).toBe('follower');
+    topic.disk(1).clearFaults();
+    await topic.settle();
+    expect(topic.mirror.logEndOffset).toBe(7);
   });
 
   it('appends nothing of a response with a corrupt batch', async () => {

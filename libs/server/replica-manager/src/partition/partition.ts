@@ -122,6 +122,11 @@ export class Partition {
     return this.#replica.role;
   }
 
+  /** Whether a full disk has interrupted the last `applyState`, which must be repeated when there is free space. */
+  get isInterrupted(): boolean {
+    return this.#replica.state.isInterrupted;
+  }
+
   /** The leader state, or undefined if this broker is not the leader. */
   get leaderState(): LeaderState | undefined {
     return this.#replica.leaderState;
@@ -329,8 +334,11 @@ export class Partition {
           ...this.topicPartition,
           logEndOffset,
         });
-        replica.missingRecords = undefined;
-        return replica.onLog(() => success(missingRecords?.resolve()));
+        return replica.onLog(() => {
+          missingRecords?.resolve();
+          replica.missingRecords = undefined;
+          return success(undefined);
+        });
       case 'truncate':
         options.logger.warn('truncating mirror partition to follow its source', {
           ...this.topicPartition,
