@@ -6,7 +6,8 @@ import type { DiskOperation, ReplicaEffect, ReplicaEvent, ReplicaFacts } from '.
 
 /**
  * A broker's role for a partition of which it has a replica. The last three serve no request.
- * - `incomplete`: elected, but records are missing from the log. It waits for another election, or for an unclean one.
+ * - `incomplete`: elected, but records are missing from the log. It waits for another election, or for an operator who
+ *   restores the log or allows an unclean election.
  * - `restarting`: elected, but the log must first get the state at the end of the remote log from the object store.
  * - `offline`: the log or its log directory has failed.
  */
@@ -158,7 +159,7 @@ function reviewRole(state: ReplicaState, facts: ReplicaFacts): ReplicaTransition
 
 // The steps of an election, in their order.
 
-/** The winner of an unclean election is the whole ISR, so no other replica would ever take over. */
+/** `RECOVERING` marks an unclean election (KIP-704). Its winner is the whole ISR, so no other replica would take over. */
 function mayDropMissingRecords({ partition }: ReplicaState, facts: ReplicaFacts): boolean {
   return facts.hasMissingRecords && facts.allowsUncleanElection && partition.leaderRecoveryState === 'RECOVERING';
 }

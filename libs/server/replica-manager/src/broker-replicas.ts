@@ -153,8 +153,7 @@ export class BrokerReplicas implements ReplicaManager {
     this.#followers = new FollowerSessions(new Purgatory(platform, limits.parkedFetchMax));
     const reserveBytes = server.number('log.dir.reserve.bytes');
     const onFull = () => this.#maintenance.expire();
-    const onFreed = () => this.#assignment.resumeInterrupted();
-    const diskSpace = { disk, clock, timers, meter, logger, reserveBytes, onFull, onFreed };
+    const diskSpace = { disk, clock, timers, meter, logger, reserveBytes, onFull };
     const directories = options.logDirectories.map((opened) => new BrokerDirectory(opened, diskSpace));
     this.directories = new BrokerDirectories(directories, options.unopenedDirectories);
     const together = <T>(work: () => T): T => this.#deferFetchCompletion(work);
@@ -299,6 +298,7 @@ export class BrokerReplicas implements ReplicaManager {
   async stop(): Promise<void> {
     for (const { diskSpace } of this.directories.all) diskSpace.close();
     this.#maintenance.close();
+    this.#assignment.close();
     this.throughput.close();
     const cleaned = this.#cleaner.close();
     this.#fetchers.close();

@@ -10,7 +10,7 @@ import {
   type TopicPartition,
   type Uuid,
 } from '@milena/model';
-import type { DiskError, Logger } from '@milena/platform';
+import { BackgroundTask, type DiskError, type Logger } from '@milena/platform';
 import type { BrokerDirectories } from './log-dirs/broker-directories';
 import type { BrokerDirectory } from './log-dirs/broker-directory';
 import type { AssignmentsManager } from './placement/assignments-manager';
@@ -28,6 +28,9 @@ const LOGGED_ONE_BY_ONE_MAX = 50;
 
 /** Logs that are created or deleted in one step. */
 const LOGS_PER_STEP = 64;
+
+/** At a quota or an inode limit, each failed attempt makes its whole log directory count as full for a second. */
+const RETRY_BACKOFF = { initialMs: 2_000, maxMs: 30_000 };
 
 /** A partition's state in the metadata, with what is needed to create its log. */
 interface AssignedPartition {
@@ -90,8 +93,15 @@ export class PartitionAssignment {
   readonly #removed: Partition[] = [];
   /** Replicas that were not found at startup and may be in an offline log directory. */
   readonly #missing = new Set<string>();
+  readonly #retry: BackgroundTask;
 
-  constructor(private readonly options: PartitionAssignmentOptions) {}
+  constructor(private readonly options: PartitionAssignmentOptions) {
+    this.#retry = new BackgroundTask(options.partitionOptions, {
+      name: 'replica-role-retry',
+      backoff: RETRY_BACKOFF,
+      run: () => this.#resumeInterrupted(),
+    });
+  }
 
   /**
    * Applies `delta`, the metadata change that produced `image`. The existing replicas change at once, so that none
@@ -126,19 +136,24 @@ export class PartitionAssignment {
     }
   }
 
+  close(): void {
+    this.#retry.close();
+  }
+
   /** Repeats the changes that a full disk has interrupted. */
-  resumeInterrupted(): void {
+  #resumeInterrupted(): void {
     const { hosted, fetchers, together } = this.options;
     const image = this.#image;
-    const interrupted = [...hosted.all()].filter((each) => each.isInterrupted && !each.directory.diskSpace.isFull);
-    if (interrupted.length === 0) return;
+    const interrupted = [...hosted.all()].filter((each) => each.isInterrupted);
+    const resumed = interrupted.filter(({ directory }) => !directory.diskSpace.isFull);
     together(() => {
-      for (const partition of interrupted) {
+      for (const partition of resumed) {
         const state = image.partition(partition.topicId, partition.topicPartition.partition);
         if (state !== undefined) this.#applyState(partition, state, image);
       }
-      fetchers.update(interrupted, image);
+      fetchers.update(resumed, image);
     });
+    if (interrupted.some((each) => each.isInterrupted)) this.#retry.fail('the disk is full');
   }
 
   /** Changes and closes the hosted replicas. Returns the replicas that this broker does not host yet. */
@@ -209,6 +224,7 @@ export class PartitionAssignment {
     // A log that was tiered must also learn that it no longer is.
     if (remoteLog !== partition.tiering.committed || partition.log.isTiered) partition.applyRemoteLog(remoteLog, state);
     partition.applyState(state, image.mirrorPartition(partition.topicId, partition.topicPartition.partition));
+    if (partition.isInterrupted) this.#retry.trigger(RETRY_BACKOFF.initialMs);
     if (assignedDirectory(state, nodeId) !== partition.directory.id) places?.enqueue(partition);
     if (before.leaderEpoch !== state.leaderEpoch) this.#leaderChanges.push(partition);
   }

@@ -21,7 +21,6 @@ function setUp({ usedBytes = 0, reserveBytes = 100 } = {}) {
     meter: noMeter,
     logger,
     onFull: () => looks.push(time.clock.monotonicMs()),
-    onFreed() {},
   });
   diskSpace.start();
   return { time, disk, logger, diskSpace, use, looks };
@@ -48,7 +47,7 @@ describe('disk space monitor', () => {
       const batchBytes = 2 ** 20;
       let freeBytes = totalBytes;
       const disk = Object.assign(createMemoryDisk(), { space: () => ({ totalBytes, freeBytes }) });
-      const options = { disk, path: '/', reserveBytes, logger: createRecordingLogger(), onFull() {}, onFreed() {} };
+      const options = { disk, path: '/', reserveBytes, logger: createRecordingLogger(), onFull() {} };
       let writing = Array.from(
         { length: 16 },
         () => new DiskSpaceMonitor({ ...options, ...createVirtualTime(), meter: noMeter }),

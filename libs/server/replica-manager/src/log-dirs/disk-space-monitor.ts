@@ -20,8 +20,6 @@ export interface DiskSpaceMonitorOptions extends TaskPlatform {
   readonly logger: Logger;
   /** Called after each check that finds the disk full, so that retention can free space. */
   readonly onFull: () => void;
-  /** Called when a disk that was full has free space again. */
-  readonly onFreed: () => void;
 }
 
 /**
@@ -129,9 +127,6 @@ export class DiskSpaceMonitor {
     const { freeBytes, totalBytes } = this.#space;
     const found = { path, freeBytes, totalBytes, reserveBytes: this.reserveBytes, ...facts };
     if (isFull) logger.error('disk is full, rejecting produce requests until space is freed', found);
-    else {
-      logger.info('disk has free space again, accepting produce requests', found);
-      this.options.onFreed();
-    }
+    else logger.info('disk has free space again, accepting produce requests', found);
   }
 }

@@ -41,10 +41,17 @@ describe('the leader of a mirror partition', () => {
     // The partition has no files before its first record.
     topic.disk(1).fail({ operation: 'open', code: 'ENOSPC', pathIncludes: TOPIC.name });
     await topic.elect(1, [1], [mirrorPartitionRecord({ missedEndOffset: offset(7) })]);
-    await topic.time.advance(3_000);
-    expect(replicaOn(topic, 1).role).toBe('follower');
+    const replica = replicaOn(topic, 1);
+    let fullSeconds = 0;
+    for (let second = 0; second < 60; second += 1) {
+      await topic.time.advance(1_000);
+      if (replica.directory.diskSpace.isFull) fullSeconds += 1;
+    }
+    expect(replica.role).toBe('follower');
+    // The other partitions of the log directory must stay writable between the attempts.
+    expect(fullSeconds).toBeLessThan(10);
     topic.disk(1).clearFaults();
-    await topic.settle();
+    await topic.time.advance(30_000);
     expect(topic.mirror.logEndOffset).toBe(7);
   });
 

@@ -101,7 +101,7 @@ export class Partition {
   }
 
   /** Whether records that this replica used to have are missing from its log. */
-  get isIncomplete(): boolean {
+  get hasMissingRecords(): boolean {
     return this.#replica.missingRecords !== undefined;
   }
 
@@ -285,7 +285,7 @@ export class Partition {
       logFirstLocalEpoch: log.firstLocalEpoch,
       logEndOffset: log.logEndOffset,
       highWatermark,
-      hasMissingRecords: this.isIncomplete,
+      hasMissingRecords: this.hasMissingRecords,
       isTiered: log.isTiered,
       remoteLog: this.tiering.facts,
     };

@@ -83,7 +83,7 @@ export function createLogDirectories(
       const isThere = lookup.found && lookup.partition.directory === directory;
       if (!isThere && directories.isCordoned(directory)) return 'INVALID_REPLICA_ASSIGNMENT';
       if (lookup.found) {
-        if (lookup.partition.role === 'offline' || lookup.partition.isIncomplete) return 'KAFKA_STORAGE_ERROR';
+        if (lookup.partition.role === 'offline' || lookup.partition.hasMissingRecords) return 'KAFKA_STORAGE_ERROR';
         const begun = moves.begin(lookup.partition, directory);
         return begun.ok ? 'NONE' : begun.error.code;
       }
