@@ -48,19 +48,24 @@ export class OffsetRewinder {
   }
 
   async #run(): Promise<void> {
-    for (const index of [...this.#due]) {
-      this.#due.delete(index);
-      const leader = this.context.image().topicByName(OFFSETS_TOPIC)?.partition(index)?.leader;
-      if (leader === this.context.config.nodeId && !(await this.#rewindPartition(index))) this.#due.add(index);
-    }
+    const { platform, config } = this.context;
+    const topic = this.context.image().topicByName(OFFSETS_TOPIC);
+    const led = [...this.#due].filter((index) => topic?.partition(index)?.leader === config.nodeId);
+    this.#due.clear();
+    const slicer = new TimeSlicer(platform);
+    // All at once, so that a partition whose writes are stalled does not delay the others.
+    await Promise.all(
+      led.map(async (index) => {
+        if (!(await this.#rewindPartition(index, slicer))) this.#due.add(index);
+      }),
+    );
     if (this.#due.size > 0) this.#task.trigger(RETRY_MS);
   }
 
   /** Rewinds the groups of a partition of `__consumer_offsets`. Resolves to false if that must be repeated. */
-  async #rewindPartition(index: number): Promise<boolean> {
+  async #rewindPartition(index: number, slicer: TimeSlicer): Promise<boolean> {
     const committed = await this.#committedGroups(index);
     if (committed === undefined) return false;
-    const slicer = new TimeSlicer(this.context.platform);
     const rewinds: Promise<boolean>[] = [];
     let awaitsTransaction = false;
     for (const [groupId, group] of committed.entries()) {
@@ -74,11 +79,14 @@ export class OffsetRewinder {
   async #rewindGroup(groupId: string, index: number): Promise<boolean> {
     const committed = await this.#committedGroups(index);
     if (committed === undefined) return false;
-    const offsets = this.#voidOffsets(committed.group(groupId));
-    if (offsets.length === 0) return true;
+    const voided = this.#voidOffsets(committed.group(groupId));
+    // A commit would also replace the offset of an open transaction, which may be lower.
+    const offsets = voided.filter(({ topic, partition }) => !committed.isPending(groupId, topic, partition));
+    if (offsets.length === 0) return voided.length === 0;
     const topics = byTopic(offsets, ({ partition, endOffset }) => ({ partition, offset: endOffset, metadata: '' }));
     const commits = topics.map(({ name, partitions }) => ({ topic: name, partitions }));
-    return !errorInfo(await this.context.groups.commitWithoutMember(groupId, commits)).retriable;
+    const error = await this.context.groups.commitWithoutMember(groupId, commits);
+    return !errorInfo(error).retriable && offsets.length === voided.length;
   }
 
   async #committedGroups(index: number): Promise<GroupsImage | undefined> {

@@ -103,21 +103,23 @@ describe('a group offset that races with a truncation', () => {
   });
 
   it.each([
-    ['commit', '3'],
-    ['abort', '1'],
-  ] as const)('waits for its transaction to %s', async (outcome, expected) => {
+    ['behind', 5, 'commit', '3'],
+    ['behind', 5, 'abort', '1'],
+    ['g', 2, 'commit', '2'],
+    ['g', 2, 'abort', '3'],
+  ] as const)('waits in group %s for a transaction with offset %i to %s', async (groupId, at, outcome, expected) => {
     const fixture = await stoppedAtTruncation(0);
-    const groups = await fixture.groupsOf(fixture, 'behind');
+    const groups = await fixture.groupsOf(fixture, groupId);
     const transaction = { producerId: producerId(7), producerEpoch: 0 };
-    const topics = [{ topic: TOPIC.name, partitions: [{ partition: 0, offset: 5, leaderEpoch: -1, metadata: '' }] }];
-    const request = { groupId: 'behind', generationId: -1, memberId: '', transaction, topics };
+    const topics = [{ topic: TOPIC.name, partitions: [{ partition: 0, offset: at, leaderEpoch: -1, metadata: '' }] }];
+    const request = { groupId, generationId: -1, memberId: '', transaction, topics };
     await fixture.time.resolve(groups.commitTransactionOffsets(request, () => Promise.resolve('NONE')));
     fixture.change(TRUNCATE);
     await fixture.time.advance(1_000);
     const end = { ...transaction, outcome, coordinatorEpoch: 0, endsEpoch: false };
-    expect(await fixture.time.resolve(groups.endTransaction(groups.partitionFor('behind'), end, 1_000))).toBe('NONE');
+    expect(await fixture.time.resolve(groups.endTransaction(groups.partitionFor(groupId), end, 1_000))).toBe('NONE');
     await fixture.time.advance(1_000);
-    expect(await fixture.committed('behind')).toBe(expected);
+    expect(await fixture.committed(groupId)).toBe(expected);
   });
 });
 
