@@ -152,13 +152,12 @@ export class BackgroundTask {
     const { intervalMs, backoff } = this.#options;
     const { error, isDueAgain = false } = this.#current ?? {};
     this.#current = undefined;
+    if (error !== undefined) this.#failuresTotal.add(1);
     if (this.#state !== 'started') return;
     this.#lastError = error;
     this.#failures = error === undefined ? 0 : this.#failures + 1;
-    if (error !== undefined) {
-      this.#failuresTotal.add(1);
-      if (backoff !== undefined) return this.#schedule(exponentialBackoffMs(backoff, this.#failures - 1), true);
-    }
+    if (error !== undefined && backoff !== undefined)
+      return this.#schedule(exponentialBackoffMs(backoff, this.#failures - 1), true);
     if (isDueAgain) this.trigger();
     else if (intervalMs !== undefined) this.trigger(intervalMs);
   }

@@ -1,7 +1,7 @@
 import type { RemoteLogClient } from '@milena/controller-client';
 import type { MetadataDelta } from '@milena/metadata';
 import { failure, randomUuid, success, type Result } from '@milena/model';
-import { clipAttribute, SerialQueue, Waiters, type Platform, type StoreResult, type Timer } from '@milena/platform';
+import { BackgroundTask, clipAttribute, SerialQueue, Waiters, type Platform, type StoreResult } from '@milena/platform';
 import { BACKUP_PREFIX, TOPICS_PREFIX } from '@milena/remote-log';
 import { FailureStreak } from '../failure-streak';
 import type { LastError } from '../remote-log-status';
@@ -18,7 +18,7 @@ const PROOF_WAIT_MS = 10_000;
 const DISOWNED: readonly Ownership[] = ['foreign-owner', 'awaiting-restore', 'owner-missing', 'diverged', 'read-only'];
 
 export interface StoreOwnershipOptions extends BrokerProofsOptions {
-  readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger'>;
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'meter' | 'random' | 'logger'>;
   readonly clusterId: string;
   /** Whether `remote.log.restore.url` is the URL of `store`, so that a foreign owner is expected. */
   readonly isRestoreSource: boolean;
@@ -47,14 +47,20 @@ export class StoreOwnership {
   readonly #ownerAccesses = new SerialQueue();
   readonly #changed = new Waiters();
   #nextCheck: Promise<boolean> | undefined;
-  #timer: Timer | undefined;
+  readonly #task: BackgroundTask;
 
   constructor(private readonly options: StoreOwnershipOptions) {
     this.#failures = new FailureStreak(options.platform);
     this.#watch = new HeartbeatWatch(options);
     this.#history = new StoreHistory({ ...options, watch: this.#watch });
+    this.#task = new BackgroundTask(options.platform, {
+      name: 'object-store-check',
+      run: async () => {
+        if (!(await this.check()) && this.#state !== 'waiting') this.#task.fail(this.#state);
+      },
+    });
     options.signal.addEventListener('abort', () => {
-      this.#timer?.cancel();
+      this.#task.close();
       this.#changed.wake();
     });
   }
@@ -245,8 +251,8 @@ export class StoreOwnership {
     else if (!this.wasOwned) this.#watch.reset();
     if (ownership === 'owned') this.#failures.succeeded();
     else this.#failures.failed(verdict.message);
-    this.#timer?.cancel();
-    this.#timer = platform.timers.after(this.#delayMs(), () => void this.check());
+    this.#task.stop();
+    this.#task.trigger(this.#delayMs());
     if (!isChanged) return;
     this.#log(verdict.message);
     this.#changed.wake();
