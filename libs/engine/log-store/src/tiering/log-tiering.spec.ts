@@ -1,13 +1,31 @@
-import { producerId, type Offset, type RemoteLogState } from '@milena/model';
-import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
+import { producerId, timestampMs, type Offset, type RemoteLogState } from '@milena/model';
+import { silentLogger } from '@milena/platform';
+import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import { batchesOf, encodeTransactionMarker, type TransactionOutcome } from '@milena/record-batch';
 import { decodeProducerSnapshot } from '../checkpoints/producer-snapshot';
+import { ScanInterrupted } from '../integrity/segment-reader';
 import { LEADER_EPOCH_FILE } from '../log-flusher';
+import { newPartitionLog } from '../new-partition-log';
 import type { PartitionLog } from '../partition-log';
 import { segmentFileName } from '../segments/segment-files';
-import { at, batch, corruptFile, DIR, fill, idempotent, logName, NOW, open, valueOf } from '../testing/log-fixture';
+import {
+  at,
+  batch,
+  corruptFile,
+  DIR,
+  fill,
+  idempotent,
+  logName,
+  NOW,
+  open,
+  SMALL,
+  TOPIC_ID,
+  valueOf,
+} from '../testing/log-fixture';
+import type { LocalRetention } from './delete-uploaded-segments';
+import { producersAt } from './producers-at';
 import type { LogBase } from './restart-log';
-import type { UploadSource } from './upload-source';
+import { findUploadSource, type UploadSource } from './upload-source';
 
 const BATCH_BYTES = batch(2).length;
 const KEEP_NOTHING = { retentionMs: undefined, retentionBytes: 0 };
@@ -18,9 +36,9 @@ function remote(endOffset: number, lastEpoch: number, startOffset = 0): RemoteLo
 }
 
 /** A tiered log with the segments 0..9 (epoch 0, producer 1), 10..19 (epoch 1) and 20..23 (epoch 2). */
-function threeSegments(disk = createMemoryDisk()): PartitionLog {
+function threeSegments(disk = createMemoryDisk(), { isTiered = true } = {}): PartitionLog {
   const log = open(disk);
-  log.tiering.enable(remote(0, -1));
+  if (isTiered) log.tiering.enable(remote(0, -1));
   valueOf(log.appendAsLeader(idempotent(2, 0), 0));
   fill(log, 4);
   log.roll();
@@ -44,13 +62,31 @@ async function drain(source: UploadSource): Promise<(number | string)[]> {
   return found;
 }
 
-function deleteBelow(log: PartitionLog, end: number): Promise<number> {
+function deleteBelow(log: PartitionLog, end: number, changes: Partial<LocalRetention> = {}): Promise<number> {
   return log.tiering.deleteUploadedSegments({
     limits: KEEP_NOTHING,
     now: NOW,
     uploadedEnd: () => at(end),
     confirm: () => Promise.resolve(true),
+    ...changes,
   });
+}
+
+function removeSnapshots(disk: MemoryDisk, ...offsets: number[]): void {
+  for (const each of offsets) disk.removeFile(`${DIR}/${segmentFileName(at(each), 'snapshot')}`);
+}
+
+const hasSnapshot = (disk: MemoryDisk, offset: number) =>
+  disk.exists(`${DIR}/${segmentFileName(at(offset), 'snapshot')}`);
+
+/** Runs `change` while `work` waits for its first read or sync. */
+async function during(disk: MemoryDisk, work: () => Promise<unknown>, change: () => unknown) {
+  disk.stall();
+  const result = work();
+  await new Promise(setImmediate);
+  change();
+  disk.unstall();
+  return result;
 }
 
 const producerIds = (snapshot: Buffer) => decodeProducerSnapshot(snapshot).map((each) => each.producerId);
@@ -72,7 +108,8 @@ describe('the upload source of a log', () => {
   });
 
   it('KAFKA-17801: lists an aborted transaction whose marker is in a later segment', async () => {
-    const log = open();
+    const disk = createMemoryDisk();
+    const log = open(disk);
     const producer = (id: number) => ({ producerId: producerId(id), producerEpoch: 0 });
     const end = (id: number, outcome: TransactionOutcome) =>
       log.appendAsLeader(encodeTransactionMarker({ ...producer(id), outcome, coordinatorEpoch: 0, timestamp: NOW }), 0);
@@ -82,6 +119,9 @@ describe('the upload source of a log', () => {
     }
     [end(3, 'abort'), end(2, 'commit'), end(1, 'abort')].forEach(valueOf);
     expect((await sourceFrom(log, 0)).abortedTransactions).toMatchObject([{ producerId: 1, lastOffset: 5 }]);
+    log.roll();
+    corruptFile(disk, segmentFileName(at(2), 'txnindex'), (bytes) => bytes.fill(0));
+    expect(await log.tiering.uploadSource(at(0), at(6))).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });
   });
 
   it.each(['missing', 'corrupt'])('rebuilds a producer snapshot that is %s', async (fault) => {
@@ -94,6 +134,75 @@ describe('the upload source of a log', () => {
     expect(producerIds((await sourceFrom(log, 10)).producerSnapshot)).toEqual([1]);
   });
 
+  it('rebuilds the same producer snapshot that the log had written, with an open transaction', async () => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    const transactional = { producerId: producerId(2), producerEpoch: 0, baseSequence: 0, isTransactional: true };
+    valueOf(log.appendAsLeader(idempotent(2, 2), 2));
+    await log.close();
+    const reopened = open(disk, { cleanShutdown: true, recoveryPoint: at(26) });
+    valueOf(reopened.appendAsLeader(batch(1, transactional), 2));
+    reopened.roll();
+    valueOf(reopened.appendAsLeader(idempotent(1, 0, 0, 3), 2));
+    const snapshot = async () => decodeProducerSnapshot((await sourceFrom(reopened, 20)).producerSnapshot);
+    const written = await snapshot();
+    expect(written.map((each) => each.currentTxnFirstOffset)).toEqual([-1, 26]);
+    removeSnapshots(disk, 27);
+    expect(await snapshot()).toEqual(written);
+    reopened.raisePurgeOffset(at(27));
+    expect(await snapshot()).toEqual(written);
+    reopened.raisePurgeOffset(at(28));
+    expect((await snapshot()).map((each) => each.currentTxnFirstOffset)).toEqual([-1, -1]);
+  });
+
+  it('needs no earlier segment unless it must rebuild the producer snapshot', async () => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    disk.flipBits(`${DIR}/${logName(0)}`, BATCH_BYTES - 1, 1);
+    expect((await log.tiering.uploadSource(at(10), at(24))).ok).toBe(true);
+    removeSnapshots(disk, 10, 20);
+    expect(await log.tiering.uploadSource(at(10), at(24))).toMatchObject({
+      error: { code: 'CORRUPT_MESSAGE', message: expect.stringContaining('at offset 0') },
+    });
+  });
+
+  it('returns a storage error if the disk cannot be read', async () => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    disk.fail({ operation: 'pread', code: 'EIO' });
+    expect(await log.tiering.uploadSource(at(0), at(24))).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
+  });
+
+  it('writes nothing if the producer snapshot exists', async () => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    await log.flush();
+    disk.fail({ operation: 'pwrite', code: 'ENOSPC' });
+    expect((await log.tiering.uploadSource(at(0), at(24))).ok).toBe(true);
+  });
+
+  it.each([1, 2, 3])('is not attempted if the log is closed at check %d, and writes no snapshot', async (check) => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    removeSnapshots(disk, 10);
+    let checks = 0;
+    const source = await findUploadSource(log['log'], { from: at(0), upTo: at(24) }, () => (checks += 1) !== check);
+    expect([source, hasSnapshot(disk, 10)]).toMatchObject([{ error: { code: 'OPERATION_NOT_ATTEMPTED' } }, false]);
+  });
+
+  it('does not rebuild a producer snapshot across a truncation', async () => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    removeSnapshots(disk, 10);
+    const rebuilt = producersAt(log['log'], at(10), () => true);
+    log.truncateTo(at(22));
+    await expect(rebuilt).rejects.toThrow(ScanInterrupted);
+  });
+
+  it('may end at the bound', async () => {
+    expect(valueOf(await threeSegments().tiering.uploadSource(at(10), at(20)))).toMatchObject({ endOffset: 20 });
+  });
+
   it('KAFKA-15388: ends with its last batch, and passes over the gaps and empty segments of compaction', async () => {
     const disk = createMemoryDisk();
     const written = threeSegments(disk);
@@ -103,10 +212,13 @@ describe('the upload source of a log', () => {
     corruptFile(disk, logName(10), () => Buffer.alloc(0));
     for (const name of disk.list(DIR)) if (name.endsWith('index')) disk.removeFile(`${DIR}/${name}`);
     const log = open(disk, { cleanShutdown: true, recoveryPoint: at(24) });
-    expect(await sourceFrom(log, 0)).toMatchObject({ endOffset: 4, lastEpoch: 0 });
+    const first = await sourceFrom(log, 0);
+    expect(first).toMatchObject({ endOffset: 4, lastEpoch: 0 });
     expect(log.tiering.firstClosedSegment(at(4))?.endOffset).toBe(24);
     const source = await sourceFrom(log, 4);
     expect([source.startOffset, source.endOffset, ...(await drain(source))]).toEqual([4, 24, 20, 22]);
+    log.truncateTo(at(6));
+    expect(await drain(first)).toEqual(['OPERATION_NOT_ATTEMPTED']);
   });
 
   it('ends with an error at a corrupt batch, which it reports', async () => {
@@ -121,6 +233,10 @@ describe('the upload source of a log', () => {
 
   it.each([
     ['truncated', (log: PartitionLog) => log.truncateTo(at(14))],
+    [
+      'truncated and written again',
+      (log: PartitionLog) => [log.truncateTo(at(14)), fill(log, 3, { epoch: 3 }), log.roll()],
+    ],
     ['deleted', (log: PartitionLog) => log.deleteRecordsBefore(at(20))],
     ['closed', (log: PartitionLog) => log.abandon()],
   ])('returns no batch once its segment is %s', async (_name, change) => {
@@ -135,6 +251,102 @@ describe('a tiered log', () => {
   it('KAFKA-20732: does not count the uploaded part of a segment as local', () => {
     const backlog = { bytes: 5 * BATCH_BYTES, closedBytes: 3 * BATCH_BYTES, closedSegments: 1 };
     expect(threeSegments().tiering.backlog(at(14))).toEqual(backlog);
+  });
+
+  it('measures its backlog from any offset, also after a truncation', () => {
+    const log = threeSegments();
+    const batchesFrom = (from: number) => log.tiering.backlog(at(from)).bytes / BATCH_BYTES;
+    expect([0, 22, 24, 16, 16, 14].map(batchesFrom)).toEqual([12, 1, 0, 4, 4, 5]);
+    log.truncateTo(at(10));
+    fill(log, 1, { records: 4, epoch: 3 });
+    fill(log, 1, { epoch: 3 });
+    expect(batchesFrom(14)).toBe(1);
+  });
+
+  it('does not count a segment whose uploaded part it cannot find', () => {
+    const disk = createMemoryDisk();
+    const { tiering } = threeSegments(disk);
+    disk.fail({ operation: 'pread', code: 'EIO' });
+    expect(tiering.backlog(at(14))).toEqual({ bytes: 2 * BATCH_BYTES, closedBytes: 0, closedSegments: 0 });
+    expect(tiering.backlog(at(10)).closedSegments).toBe(1);
+    disk.clearFaults();
+    expect(tiering.backlog(at(14)).closedSegments).toBe(1);
+    corruptFile(disk, logName(0), (bytes) => bytes.fill(0xff));
+    expect(tiering.backlog(at(4)).closedSegments).toBe(1);
+  });
+
+  it('describes the next closed segment, and the age of an active one that has records to upload', () => {
+    const log = threeSegments();
+    const { tiering } = log;
+    expect([4, 14, 20].map((from) => tiering.firstClosedSegment(at(from)))).toEqual([
+      { endOffset: 10, retentionTimestamp: NOW, newerBytes: 7 * BATCH_BYTES },
+      { endOffset: 20, retentionTimestamp: NOW, newerBytes: 2 * BATCH_BYTES },
+      undefined,
+    ]);
+    expect([23, 24].map((from) => tiering.activeSinceMs(at(from)))).toEqual([NOW, undefined]);
+    log.roll();
+    expect(tiering.activeSinceMs(at(0))).toBeUndefined();
+  });
+
+  it.each([
+    ['reaches its first record', remote(10, 0, 2), 2],
+    ['overlaps it', remote(20, 1, 2), 2],
+    ['starts later', remote(20, 1, 14), 10],
+    ['ends before its first record', remote(8, 0, 2), 10],
+    ['has other records', remote(20, 0, 2), 10],
+  ])('that has missed the first upload, of a remote log that %s, chooses its start', (_name, state, start) => {
+    const log = threeSegments(createMemoryDisk(), { isTiered: false });
+    valueOf(log.deleteRecordsBefore(at(10)));
+    log.tiering.enable(state);
+    log.tiering.enable(remote(20, 1));
+    expect([log.isTiered, log.logStartOffset]).toEqual([true, start]);
+  });
+
+  it('agrees with an empty remote log that it reaches, and with records that it has deleted', async () => {
+    const log = threeSegments();
+    expect(log.tiering.agreesWith(remote(14, -1, 14))).toBe(true);
+    await deleteBelow(log, 10);
+    expect([log.tiering.agreesWith(remote(10, 7)), log.tiering.agreesWith(remote(11, 7))]).toEqual([true, false]);
+    valueOf(log.deleteRecordsBefore(at(10)));
+    expect([1, 2].map((epoch) => log.tiering.agreesWith(remote(10, epoch)))).toEqual([true, false]);
+  });
+
+  it('agrees across an offset gap only if compaction may have removed a batch of the remote epoch', () => {
+    const log = open();
+    const append = (base: number, partitionLeaderEpoch: number) =>
+      valueOf(log.appendAsFollower(batch(2, { baseOffset: at(base), partitionLeaderEpoch })));
+    append(0, 1);
+    append(10, 3);
+    const states = [remote(6, 1), remote(6, 2), remote(10, 2), remote(6, 0), remote(11, 4), remote(2, 2)];
+    expect(states.map((each) => log.tiering.agreesWith(each))).toEqual([true, true, true, false, false, false]);
+  });
+
+  it('without the batch at the remote end, agrees with a later epoch only as far as it is compacted', async () => {
+    const disk = createMemoryDisk();
+    await threeSegments(disk).close();
+    const { tiering } = open(disk, { firstDirtyOffset: at(14) });
+    disk.fail({ operation: 'pread', code: 'EIO' });
+    expect([remote(15, 1), remote(14, 2), remote(15, 2)].map((each) => tiering.agreesWith(each))).toEqual([
+      true,
+      true,
+      false,
+    ]);
+  });
+
+  it.each([
+    [10, [0, 1, 2]],
+    [24, [0, 0, 0]],
+  ])('gets back the lost leader epochs below its local start %d, and no others', async (localStart, epochs) => {
+    const disk = createMemoryDisk();
+    const written = threeSegments(disk);
+    await deleteBelow(written, localStart);
+    expect([open().tiering.lacksEpochs, written.tiering.lacksEpochs]).toEqual([false, false]);
+    await written.close();
+    disk.removeFile(`${DIR}/${LEADER_EPOCH_FILE}`);
+    const log = open(disk);
+    expect(log.tiering.lacksEpochs).toBe(true);
+    log.tiering.restoreEpochs([0, localStart].map((start) => ({ epoch: start, startOffset: at(start) })));
+    expect([log.tiering.lacksEpochs, ...epochsAt(log, 0, 10, 24)]).toEqual([false, ...epochs]);
   });
 
   it('KAFKA-15241: agrees only with a remote log that it reaches in the same leader epoch', () => {
@@ -174,6 +386,73 @@ describe('a tiered log', () => {
     expect(loaded.producer(producerId(1))).toBeDefined();
   });
 
+  it('keeps its log start when it deletes its active segment, and rolls only for that', async () => {
+    const log = threeSegments();
+    expect([await deleteBelow(log, 0), await deleteBelow(log, 20), log.segmentCount]).toEqual([0, 2, 1]);
+    expect([await deleteBelow(log, 24), log.logStartOffset]).toEqual([1, 0]);
+  });
+
+  it('starts at its local start once it is no longer tiered', async () => {
+    const log = threeSegments();
+    await deleteBelow(log, 10);
+    log.tiering.disable();
+    expect([log.isTiered, log.logStartOffset]).toEqual([false, 10]);
+  });
+
+  it('closes its active segment like any other, because the store may not confirm it', async () => {
+    const disk = createMemoryDisk();
+    const log = open(disk);
+    fill(log, 1);
+    await deleteBelow(log, 2, { confirm: () => Promise.resolve(false) });
+    expect(hasSnapshot(disk, 2)).toBe(true);
+  });
+
+  it('writes no producer snapshot beyond a truncation that happens while the store is queried', async () => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    const confirm = () => Promise.resolve(log.truncateTo(at(4)));
+    expect([await deleteBelow(log, 10, { confirm }), hasSnapshot(disk, 10)]).toEqual([0, false]);
+  });
+
+  it('deletes uploaded segments by the time of their last write if their timestamps are in the future', async () => {
+    const log = threeSegments(createMemoryDisk({ clock: { wallMs: () => timestampMs(NOW - 9) } }));
+    const limits = { retentionMs: 5, retentionBytes: undefined };
+    expect(await deleteBelow(log, 20, { limits, now: timestampMs(NOW - 1) })).toBe(2);
+  });
+
+  it('queries the store only for records that have expired, and retains them unless it has them', async () => {
+    const log = threeSegments();
+    const queried: number[] = [];
+    const confirm = (end: number) => Promise.resolve(queried.push(end) < 0);
+    expect([await deleteBelow(log, 9, { confirm }), await deleteBelow(log, 20, { confirm })]).toEqual([0, 0]);
+    expect([queried, log.localLogStartOffset]).toEqual([[20], 0]);
+  });
+
+  it.each([
+    ['is truncated', (log: PartitionLog) => log.truncateTo(at(22))],
+    ['is closed', (log: PartitionLog) => log.abandon()],
+    ['has deleted them otherwise', (log: PartitionLog) => log.deleteRecordsBefore(at(10))],
+    ['has deleted more', (log: PartitionLog) => log.deleteRecordsBefore(at(20))],
+    ['no longer agrees with the remote log', (_log: PartitionLog, uploaded: { end: number }) => (uploaded.end = 0)],
+  ])('deletes no segment if it %s before the producer state is durable', async (_name, change) => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    const uploaded = { end: 10 };
+    const deletion = () => deleteBelow(log, 10, { uploadedEnd: () => at(uploaded.end) });
+    expect(await during(disk, deletion, () => change(log, uploaded))).toBe(0);
+  });
+
+  it('deletes uploaded segments that are too corrupt for their producer state, but none if an fsync fails', async () => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    removeSnapshots(disk, 10);
+    disk.flipBits(`${DIR}/${logName(0)}`, BATCH_BYTES - 1, 1);
+    expect(await deleteBelow(log, 10)).toBe(1);
+    disk.fail({ operation: 'fdatasync', code: 'EIO' });
+    await expect(deleteBelow(log, 20)).rejects.toMatchObject({ code: 'EIO' });
+    expect(log.localLogStartOffset).toBe(10);
+  });
+
   it('deletes uploaded segments on a full disk', async () => {
     const disk = createMemoryDisk();
     const log = threeSegments(disk);
@@ -194,7 +473,12 @@ describe('a tiered log', () => {
       confirm: () => Promise.resolve(true),
     };
     expect(await log.tiering.deleteUploadedSegments({ ...retention, uploadedEnd: () => at(14) })).toBe(0);
-    expect(await log.tiering.deleteUploadedSegments({ ...retention, uploadedEnd: () => at(20) })).toBe(2);
+    expect(await deleteBelow(log, 14)).toBe(1);
+    const name = `${DIR}/${segmentFileName(at(20), 'snapshot')}`;
+    disk.rename(name, `${DIR}/hidden`);
+    expect(await log.tiering.deleteUploadedSegments({ ...retention, uploadedEnd: () => at(20) })).toBe(0);
+    disk.rename(`${DIR}/hidden`, name);
+    expect(await log.tiering.deleteUploadedSegments({ ...retention, uploadedEnd: () => at(20) })).toBe(1);
   });
 });
 
@@ -205,6 +489,62 @@ describe('a restart at the remote end', () => {
     const epochs = [0, 5].map((epoch) => ({ epoch, startOffset: at(epoch) }));
     return { logStartOffset: at(2), offset: at(20), epochs, producers };
   };
+
+  it('does not agree before it is durable, and takes no epoch from its first offset on', async () => {
+    const log = threeSegments();
+    const point = await base();
+    const durable = log.tiering.restartAt({ ...point, epochs: [...point.epochs, { epoch: 6, startOffset: at(20) }] });
+    const state = () => [log.isRestarting, log.tiering.agreesWith(remote(20, 5, 2)), log.latestEpoch];
+    expect(state()).toEqual([true, false, 5]);
+    await durable;
+    expect(state()).toEqual([false, true, 5]);
+  });
+
+  it.each([
+    [false, 0],
+    [true, 3],
+  ])('with quarantinesSegments %s retains %d former segments', async (quarantinesSegments, count) => {
+    const disk = createMemoryDisk();
+    await threeSegments(disk).tiering.restartAt({ ...(await base()), quarantinesSegments });
+    expect(disk.list(DIR).filter((name) => name.endsWith('.quarantined'))).toHaveLength(count);
+  });
+
+  it('creates the directory of a partition that has none yet', async () => {
+    const options = { disk: createMemoryDisk(), clock: createVirtualTime().clock, logger: silentLogger, config: SMALL };
+    const place = { dir: DIR, topicId: TOPIC_ID, topicPartition: { topic: 'orders', partition: 0 } };
+    const recovery = {
+      recoveryPoint: at(0),
+      cleanShutdown: true,
+      recoveryRules: undefined,
+      onRecoveryPointLowered() {},
+    };
+    const log = newPartitionLog({ ...options, ...place, ...recovery });
+    expect(log.tiering.activeSinceMs(at(0))).toBeUndefined();
+    await log.tiering.restartAt(await base());
+    expect(open(options.disk).logEndOffset).toBe(20);
+  });
+
+  it('does not rewrite the topic id of an existing directory', async () => {
+    const disk = createMemoryDisk();
+    const log = open(disk, { topicId: TOPIC_ID });
+    await log.flush();
+    disk.fail({ operation: 'pwrite', code: 'EIO', pathIncludes: 'partition.metadata' });
+    await expect(log.tiering.restartAt(await base())).resolves.toBeUndefined();
+  });
+
+  it('is undone if the log is closed before it is durable', async () => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    const point = { ...(await base()), quarantinesSegments: true };
+    await during(
+      disk,
+      () => log.tiering.restartAt(point),
+      () => log.abandon(),
+    );
+    const loaded = open(disk, { cleanShutdown: true, recoveryPoint: at(24) });
+    expect([loaded.logStartOffset, loaded.logEndOffset, loaded.latestEpoch]).toEqual([0, 0, -1]);
+    expect(disk.list(DIR).filter((name) => name.endsWith('.quarantined'))).toHaveLength(3);
+  });
 
   /** Restarts a log that has diverged, and crashes before change number `step`. Returns false if there is no such step. */
   async function crashAt(step: number, mode: Parameters<MemoryDisk['crash']>[0]) {

@@ -1,5 +1,6 @@
 import { materializeBytes } from '@milena/bytes';
 import { offset } from '@milena/model';
+import { DiskError } from '@milena/platform';
 import { TOPIC, valuesOf } from '../testing/cluster-fixture';
 import { MirroredTopic, sourceBatch, sourceMarker } from '../testing/mirrored-topic';
 import { replicaOn } from '../testing/transactional-writes';
@@ -32,8 +33,38 @@ describe('the leader of a mirror partition', () => {
     await topic.elect(1);
     const writes = [former.append(sourceBatch(1, 10)), former.restartAt(offset(5)), former.followLogStart(offset(1))];
     expect(writes).toMatchObject(Array(3).fill({ error: { code: 'NOT_LEADER_OR_FOLLOWER' } }));
+    expect(former.blocker).toBe('not-leader');
+    topic.broker(1).server.replicas().mirrors.roleChanged(replicaOn(topic, 1));
     await topic.makeWritable();
     expect(events).toEqual(['began 10', 'ended 10', 'began 11', 'ended 11']);
+  });
+
+  it('moves with the leadership, and ends as soon as the topic is writable', async () => {
+    const topic = await MirroredTopic.on([1, 2]);
+    const events: string[] = [];
+    for (const id of [2, 1]) {
+      const listener = { began: () => events.push(`began on ${id}`), ended: () => events.push(`ended on ${id}`) };
+      topic.broker(id).server.replicas().mirrors.watch(listener);
+    }
+    await topic.elect(2);
+    await topic.settle();
+    expect(events.sort()).toEqual(['began on 1', 'began on 2', 'ended on 1']);
+    const { mirror } = topic;
+    mirror.partition.reconfigure({ ...mirror.partition.settings, isReadOnlyMirror: false });
+    expect(mirror.isCurrent).toBe(false);
+  });
+
+  it('appends nothing to a full disk, and reports a write that fails', async () => {
+    const topic = await MirroredTopic.on([1]);
+    await topic.copy(sourceBatch(0, 0));
+    const { mirror } = topic;
+    mirror.partition.directory.diskSpace.markFull(new DiskError('ENOSPC', '/data', 'pwrite'));
+    expect(mirror.blocker).toBe('disk-full');
+    expect(mirror.append(Buffer.alloc(0))).toMatchObject({ value: { bytes: 0 } });
+    expect(mirror.append(sourceBatch(1, 0))).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
+    mirror.partition.log.roll();
+    topic.disk(1).fail({ operation: 'rename', code: 'EIO' });
+    expect(mirror.followLogStart(offset(1))).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
   });
 
   it('appends nothing of a response with a corrupt batch', async () => {
@@ -67,6 +98,7 @@ describe('the leader of a mirror partition', () => {
     };
     await topic.copy(sourceBatch(0, 0), sourceBatch(1, 0));
     expect(starts()).toEqual([0, 0]);
+    expect(topic.mirror.followLogStart(offset(0)).ok).toBe(true);
     topic.append(sourceBatch(2, 0), sourceBatch(3, 0));
     expect(topic.mirror.followLogStart(offset(3)).ok).toBe(true);
     await topic.settle();
@@ -81,6 +113,7 @@ describe('the leader of a mirror partition', () => {
     expect(topic.mirror.restartAt(offset(1))).toMatchObject({ error: { code: 'OFFSET_OUT_OF_RANGE' } });
     expect(topic.mirror.restartAt(offset(51)).ok).toBe(true);
     expect(topic.mirror).toMatchObject({ blocker: 'syncing', highWatermark: 51, lastStableOffset: 51, lastEpoch: -1 });
+    expect(topic.mirror.append(sourceBatch(51, 3))).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
     await topic.settle();
     await topic.copy(sourceBatch(50, 3, { records: 3 }));
     await topic.settle();

@@ -12,6 +12,8 @@ const EMPTY = { lastEpoch: -1, sizeBytes: 0, segmentCount: 0, maxTimestamp: -1, 
 class ScriptedRemoteLogs implements RemoteLogs {
   /** The restart points by remote end. */
   readonly points = new Map<number, RestartPoint>();
+  /** The remote ends whose restart points are listed, but cannot be downloaded. */
+  readonly lostPoints = new Set<number>();
   readonly brokersWithoutTiering = new Set<number>();
   mayApplyRetention = true;
   /** How the brokers that start from now on read remote records. */
@@ -19,13 +21,31 @@ class ScriptedRemoteLogs implements RemoteLogs {
   isDown = false;
   hasLostSegments = false;
   dueCount = 0;
+  /** The requests so far, as `has FROM..TO` and `point FROM`. */
+  readonly requests: string[] = [];
+  #responding: Promise<void> = Promise.resolve();
 
-  readonly hasSegments = () => Promise.resolve(!this.hasLostSegments);
+  /** Delays all responses until the returned function is called. */
+  stall(): () => void {
+    let resume = (): void => undefined;
+    this.#responding = new Promise((resolve) => (resume = resolve));
+    return resume;
+  }
 
-  restartPoint(_partition: TieredPartition, { endOffset }: RemoteLogState, from: number) {
-    if (this.isDown) return Promise.resolve(failure('KAFKA_STORAGE_ERROR', 'the store is down'));
+  async hasSegments(_partition: TieredPartition, _state: RemoteLogState, range: { from: number; to: number }) {
+    this.requests.push(`has ${range.from}..${range.to}`);
+    await this.#responding;
+    return !this.hasLostSegments;
+  }
+
+  async restartPoint(_partition: TieredPartition, { endOffset }: RemoteLogState, from: number) {
+    this.requests.push(`point ${from}`);
     const point = this.points.get([...this.points.keys()].find((end) => end >= from) ?? endOffset);
-    return Promise.resolve(point === undefined ? failure('CORRUPT_MESSAGE', 'the object is lost') : success(point));
+    await this.#responding;
+    if (this.isDown) return failure('KAFKA_STORAGE_ERROR', 'the store is down');
+    return point === undefined || this.lostPoints.has(point.endOffset)
+      ? failure('CORRUPT_MESSAGE', 'the object is lost')
+      : success(point);
   }
 
   onDue(): void {

@@ -1,69 +1,141 @@
-import { offset } from '@milena/model';
-import { TOPIC, type ClusterFixtureOptions } from '../testing/cluster-fixture';
-import { TieredFixture } from '../testing/tiered-fixture';
+import { REMOTE_STORAGE_FEATURE } from '@milena/metadata';
+import { emptyRemoteLog, offset, timestampMs } from '@milena/model';
+import { DiskError } from '@milena/platform';
+import { TOPIC } from '../testing/cluster-fixture';
+import { Brokers, NO_LOCAL_RETENTION, setUp, TAIL_ONLY, withUpload } from '../testing/tiered-brokers';
 import { endTransaction, replicaOn, writeInTransaction } from '../testing/transactional-writes';
 
 const PARTITION = { topic: TOPIC.name, partition: 0 };
-const NO_LOCAL_RETENTION = { 'local.retention.bytes': '1' };
 
-class Brokers extends TieredFixture {
-  /** The log start offset, local log start offset and log end offset of a replica. */
-  offsets(id: number): readonly number[] {
-    const { logStartOffset, localLogStartOffset, logEndOffset } = replicaOn(this, id).log;
-    return [logStartOffset, localLogStartOffset, logEndOffset];
-  }
-
-  /** Produces one batch per value to the leader. */
-  async write(...values: string[]): Promise<void> {
-    for (const value of values) expect((await this.produced(this.partition.leader, [value])).error).toBe('NONE');
-  }
-
-  roll(...ids: number[]): void {
-    for (const id of ids) replicaOn(this, id).log.roll();
-  }
-
-  async elect(leader: number, isr = [leader]): Promise<void> {
-    this.changePartition({ leader, isr });
-    await this.time.advance(1_000);
-  }
-
-  async loseDisk(id: number): Promise<void> {
-    this.kill(id);
-    this.replaceDisk(id);
-    await this.start(id);
-  }
-
-  async reassign(target: readonly number[]): Promise<void> {
-    this.controller.reassign(TOPIC.name, target);
-    await this.time.advance(3_000);
-  }
-
-  applyRetention(...ids: number[]): Promise<void> {
-    for (const id of ids) this.broker(id).server.replicas().checkFreeSpace();
-    return this.time.advance(1_000);
-  }
-}
-
-/** Starts three brokers, of which 1 leads the topic and 2 follows. */
-async function setUp(config: Record<string, string> = {}, options?: ClusterFixtureOptions): Promise<Brokers> {
-  const brokers = new Brokers(options);
-  await brokers.start(1, 2, 3);
-  await brokers.createTieredTopic([1, 2], config);
-  return brokers;
-}
-
-/** Like `setUp`, with the offsets 0..2 in the remote log and offset 3 in the active segments. */
-async function withUpload(config: Record<string, string> = {}, options?: ClusterFixtureOptions): Promise<Brokers> {
-  const brokers = await setUp(config, options);
-  await brokers.produced(1, ['a'], { producer: { id: 5, sequence: 0 } });
-  await brokers.write('b', 'c');
-  brokers.roll(1, 2);
-  await brokers.write('d');
-  await brokers.upload();
-  return brokers;
-}
+describe('a partition that is not tiered', () => {
+  it('has nothing to upload or to report', async () => {
+    const brokers = new Brokers();
+    await brokers.start(1);
+    brokers.createTopic([1]);
+    await brokers.time.advance(100);
+    await brokers.write('a');
+    brokers.roll(1);
+    await brokers.write('b');
+    brokers.deleteRecords(1, 1);
+    const { tiering, log } = replicaOn(brokers, 1);
+    expect(await tiering.nextUpload()).toEqual({ ok: true, value: undefined });
+    expect([tiering.uploadBlocker, tiering.mayHaveLastCopy(), brokers.store.dueCount]).toEqual([
+      'not-leader',
+      undefined,
+      0,
+    ]);
+    expect([tiering.agreesWithRemoteLog, tiering.delaysFetch(0)]).toEqual([true, false]);
+    await brokers.configure('retention.ms', '1');
+    await brokers.applyRetention(1);
+    expect([log.logStartOffset, log.isTiered]).toEqual([2, false]);
+    tiering.close();
+    await brokers.elect(-1, [1]);
+    tiering.committed = { ...emptyRemoteLog(1, offset(0)), endOffset: offset(9) };
+    tiering.offsetMoved(9);
+    expect(tiering.recoveryStatus).toBeUndefined();
+  });
+});
 
 describe('the leader of a tiered partition', () => {
+  it('uploads nothing that is not replicated, or that follows a gap', async () => {
+    const brokers = await withUpload(NO_LOCAL_RETENTION);
+    const { tiering } = replicaOn(brokers, 1);
+    brokers.kill(2);
+    brokers.produce(1, ['e']);
+    await brokers.time.advance(10);
+    brokers.roll(1);
+    expect(tiering.uploadBlocker).toBe('not-replicated');
+    await brokers.commit({ endOffset: offset(2) });
+    expect([tiering.uploadBlocker, brokers.logged(1, 'error')]).toEqual(['local-corruption', []]);
+  });
+
+  it('uploads nothing while its producer state is stale, or its segments cannot be read', async () => {
+    const brokers = await withUpload();
+    const first = replicaOn(brokers, 1);
+    const second = replicaOn(brokers, 2);
+    await brokers.time.resolve(first.log.integrity.markStateStale(offset(0)));
+    expect(first.tiering.uploadBlocker).toBe('local-corruption');
+    await brokers.elect(2);
+    second.log.tiering.firstClosedSegment = () => {
+      throw new DiskError('EIO', second.log.dir, 'pread');
+    };
+    expect(second.tiering.uploadBlocker).toBe('local-corruption');
+  });
+
+  it('notifies the replica manager only of a log start or a final local start that has changed', async () => {
+    const brokers = await withUpload();
+    const events: string[] = [];
+    Object.assign(replicaOn(brokers, 1).tiering['replica'].events, {
+      onRecordsDeleted: () => events.push('deleted'),
+      onFinalLocalStartChanged: () => events.push('local start'),
+    });
+    await brokers.commit({});
+    await brokers.commit({ startOffset: offset(1) });
+    await brokers.configure('remote.storage.enable', 'false');
+    expect(events).toEqual(['deleted', 'local start']);
+  });
+
+  it('stays tiered if the metadata has lost its remote log, and applies nothing once it is closed', async () => {
+    const brokers = await withUpload();
+    const replica = replicaOn(brokers, 1);
+    replica.applyRemoteLog(undefined, brokers.partition);
+    expect(replica.log.isTiered).toBe(true);
+    replica.tiering.close();
+    await brokers.commit({ startOffset: offset(1) });
+    expect(replica.log.logStartOffset).toBe(0);
+  });
+
+  it('reports that it has become tiered, and that it no longer is; a follower reports nothing', async () => {
+    const brokers = new Brokers(TAIL_ONLY);
+    await brokers.start(1, 2);
+    brokers.log.append([{ type: 'FeatureLevelRecord', name: REMOTE_STORAGE_FEATURE, featureLevel: 1 }]);
+    brokers.createTopic([1, 2], {}, { 'remote.storage.enable': 'true' });
+    await brokers.time.advance(100);
+    const reports = async (change: () => unknown) => {
+      const { dueCount } = brokers.store;
+      await change();
+      return brokers.store.dueCount > dueCount;
+    };
+    expect(await reports(() => replicaOn(brokers, 1).tiering.reportDue())).toBe(true);
+    expect(replicaOn(brokers, 1).tiering.newReplicaBytes).toBeUndefined();
+    await brokers.commitEmpty(0);
+    await brokers.write('a');
+    expect(await reports(() => brokers.write('b'))).toBe(false);
+    expect(await reports(() => replicaOn(brokers, 2).tiering.reportDue())).toBe(false);
+    expect(await reports(() => brokers.configure('remote.storage.enable', 'false'))).toBe(true);
+  });
+
+  it.each([
+    [{ 'remote.copy.lag.ms': '0', 'remote.copy.lag.bytes': '1000' }, 0, undefined],
+    [{ 'remote.copy.lag.ms': '1000', 'remote.copy.lag.bytes': '0' }, 0, undefined],
+    [{ 'remote.copy.lag.ms': '1000', 'remote.copy.lag.bytes': '-1' }, 0, 'copy-lag'],
+    [{ 'remote.copy.lag.ms': '1000', 'remote.copy.lag.bytes': '-1' }, -1, undefined],
+    [{ 'remote.copy.lag.ms': '-1', 'remote.copy.lag.bytes': '-1', 'retention.ms': '-1' }, 0, undefined],
+  ])('with %j has, for a segment that is %d ms old, the blocker %s', async (config, ageMs, blocker) => {
+    const brokers = await setUp(config);
+    const timestamp = timestampMs(brokers.time.clock.wallMs() + 500 - ageMs);
+    brokers.produce(1, ['a'], { timestamp });
+    await brokers.time.advance(500);
+    brokers.roll(1);
+    expect(replicaOn(brokers, 1).tiering.uploadBlocker).toBe(blocker);
+  });
+
+  it('does not roll while it has something else to upload, and its follower rolls once the upload is committed', async () => {
+    const brokers = await setUp({ ...NO_LOCAL_RETENTION, 'remote.upload.interval.ms': '5000' });
+    const { tiering, log } = replicaOn(brokers, 1);
+    await brokers.write('a');
+    brokers.roll(1);
+    await brokers.write('b');
+    await brokers.time.advance(5_000);
+    tiering.rollIfQuiet();
+    expect(log.segmentCount).toBe(2);
+    await brokers.upload();
+    expect([log.segmentCount, replicaOn(brokers, 2).log.segmentCount]).toEqual([1, 2]);
+    const { dueCount } = brokers.store;
+    tiering.rollIfQuiet();
+    expect([log.segmentCount, brokers.store.dueCount]).toEqual([2, dueCount + 1]);
+  });
+
   it('offers a segment once it is closed and stable, and reports that', async () => {
     const brokers = await setUp();
     const { tiering } = replicaOn(brokers, 1);
@@ -80,6 +152,7 @@ describe('the leader of a tiered partition', () => {
     expect([tiering.uploadBlocker, brokers.store.dueCount]).toEqual([undefined, dueCount + 1]);
     await brokers.configure('remote.log.copy.disable', 'true');
     expect(tiering.uploadBlocker).toBe('copy-disabled');
+    expect(await tiering.nextUpload()).toEqual({ ok: true, value: undefined });
   });
 
   it('delays an upload until the copy lag in time or in bytes is reached', async () => {
@@ -159,6 +232,7 @@ describe('retention of a tiered partition', () => {
       [0, 3, 4],
       [0, 2, 4],
     ]);
+    expect(replicaOn(brokers, 2).log.segmentCount).toBe(1);
   });
 
   it.each([
@@ -171,6 +245,120 @@ describe('retention of a tiered partition', () => {
     await brokers.configure(name, value);
     await brokers.applyRetention(1);
     expect([brokers.offsets(1)[0], brokers.offsets(2)[0]]).toEqual([start, start]);
+  });
+
+  it('deletes nothing while retention is paused', async () => {
+    const brokers = await withUpload();
+    brokers.store.mayApplyRetention = false;
+    await brokers.configure('retention.bytes', '1');
+    await brokers.applyRetention(1, 2);
+    expect([brokers.offsets(1), brokers.offsets(2)]).toEqual(Array(2).fill([0, 0, 4]));
+  });
+
+  it('on a follower waits for the log start offset of the leader', async () => {
+    const brokers = await withUpload({ 'retention.ms': '60000', 'local.retention.ms': '60000' });
+    const follower = replicaOn(brokers, 2);
+    follower.deleteOldSegments(timestampMs(brokers.time.clock.wallMs() + 120_000));
+    expect(follower.log.logStartOffset).toBe(0);
+  });
+
+  it('deletes the remote log only above retention.ms, and from retention.bytes of local records on', async () => {
+    const brokers = await withUpload({ 'retention.ms': '60000' });
+    const { tiering, log } = replicaOn(brokers, 1);
+    const expiry = timestampMs(brokers.remoteLog!.maxTimestamp + 60_000);
+    await brokers.configure('retention.bytes', String(tiering.backlog.bytes + 1));
+    expect(tiering.applyTotalRetention(expiry)).toBe(0);
+    await brokers.configure('retention.bytes', String(tiering.backlog.bytes));
+    expect([tiering.applyTotalRetention(expiry), log.logStartOffset]).toEqual([4, 3]);
+    await brokers.configure('retention.bytes', '-1');
+    expect(tiering.applyTotalRetention(expiry)).toBe(4);
+  });
+
+  it('retains local segments until the store confirms that it has them, and repeats a check that was overtaken', async () => {
+    const brokers = await withUpload();
+    brokers.store.hasLostSegments = true;
+    await brokers.configure('local.retention.bytes', '1');
+    await brokers.applyRetention(1);
+    expect(brokers.offsets(1)).toEqual([0, 0, 4]);
+    brokers.kill(2);
+    await brokers.elect(1);
+    Object.assign(brokers.store, { hasLostSegments: false, requests: [] });
+    const resume = brokers.store.stall();
+    await brokers.applyRetention(1);
+    brokers.roll(1);
+    await brokers.write('e');
+    await brokers.upload();
+    resume();
+    await brokers.time.advance(100);
+    expect([brokers.offsets(1), brokers.store.requests]).toEqual([
+      [0, 4, 5],
+      ['has 0..3', 'has 3..4'],
+    ]);
+  });
+
+  it.each([
+    ['tiering is disabled', (brokers: Brokers) => brokers.configure('remote.storage.enable', 'false')],
+    ['the replica is closed', (brokers: Brokers) => replicaOn(brokers, 1).tiering.close()],
+    ['the remote log has other records', (brokers: Brokers) => brokers.pretend({ lastEpoch: 9 })],
+    ['the remote log starts later', (brokers: Brokers) => brokers.pretend({ startOffset: offset(1) })],
+    ['the remote log is lost', (brokers: Brokers) => brokers.pretend(undefined)],
+    ['the log stops being tiered', (brokers: Brokers) => replicaOn(brokers, 1).log.tiering.disable()],
+  ])('retains local segments if %s while the store is queried', async (_name, change) => {
+    const brokers = await withUpload();
+    const resume = brokers.store.stall();
+    await brokers.configure('local.retention.bytes', '1');
+    await change(brokers);
+    resume();
+    await brokers.time.advance(100);
+    expect(brokers.offsets(1)).toEqual([0, 0, 4]);
+  });
+
+  it('logs a failure of local retention, and tries again', async () => {
+    const brokers = await withUpload();
+    brokers.disk(1).fail({ operation: 'open', code: 'EMFILE', pathIncludes: '.snapshot' });
+    await brokers.configure('local.retention.bytes', '1');
+    expect(brokers.logged(1, 'error')).toContainEqual(expect.stringContaining('failed to apply local retention'));
+    brokers.disk(1).clearFaults();
+    await brokers.applyRetention(1);
+    expect(brokers.offsets(1)).toEqual([0, 3, 4]);
+  });
+
+  it.each([
+    [{}, false, false],
+    [{}, true, true],
+    [NO_LOCAL_RETENTION, true, undefined],
+  ])(
+    'with %j and lost segments %s finds that a replica may have the last copy: %s',
+    async (config, isLost, expected) => {
+      const brokers = await withUpload(config);
+      brokers.store.hasLostSegments = isLost;
+      expect(await replicaOn(brokers, 2).tiering.mayHaveLastCopy()).toBe(expected);
+      expect(brokers.logged(2, 'warn').some((line) => line.includes('stray directory'))).toBe(expected === true);
+    },
+  );
+
+  it('reports the local starts of all replicas to the leader only while the remote log of a disabled topic has records', async () => {
+    const brokers = await withUpload(NO_LOCAL_RETENTION);
+    const { tiering } = replicaOn(brokers, 1);
+    await brokers.time.advance(1_000);
+    expect(tiering.finalLocalStart).toBeUndefined();
+    await brokers.configure('remote.storage.enable', 'false');
+    await brokers.time.advance(1_000);
+    expect(Object.fromEntries(tiering.finalLocalStarts)).toEqual({ 1: 3, 2: 3 });
+    await brokers.commit({ endOffset: offset(9) });
+    expect(replicaOn(brokers, 2).tiering.finalLocalStart).toBeUndefined();
+    await brokers.commitEmpty(3);
+    expect([tiering.finalLocalStart, tiering.remoteLog]).toEqual([undefined, undefined]);
+  });
+
+  it('of a disabled topic ends with an empty remote log, except on a leader that is behind it', async () => {
+    const brokers = await withUpload();
+    await brokers.configure('remote.storage.enable', 'false');
+    await brokers.commitEmpty(4);
+    expect(replicaOn(brokers, 1).tiering.remoteLog).toBeUndefined();
+    brokers.kill(1);
+    await brokers.commitEmpty(9);
+    expect(replicaOn(brokers, 2).tiering.remoteLog).toBeUndefined();
   });
 
   it('KAFKA-17995: deletes nothing if retention.ms is greater than the time since 1970', async () => {
@@ -257,217 +445,10 @@ describe('retention of a tiered partition', () => {
     await brokers.write('f');
     await brokers.upload();
     expect([brokers.offsets(1)[1], brokers.offsets(2)[1]]).toEqual([5, 3]);
-    expect(JSON.stringify(brokers.broker(2).logger)).toContain('lacks remote.log.storage.system.enable');
-  });
-});
-
-describe('a new replica of a tiered partition', () => {
-  it('can copy only the tail, and then leads with the epochs and producers of the remote log', async () => {
-    const brokers = await withUpload();
-    const name = 'follower.fetch.last.tiered.offset.enable';
-    brokers.log.append([{ type: 'ConfigRecord', resourceType: 'BROKER', resourceName: '', name, value: 'true' }]);
-    await brokers.time.advance(100);
-    const { copyBytes = 0, sizeBytes } = brokers.broker(1).server.context.replicaLogs.find(PARTITION)!;
-    await brokers.reassign([3]);
-    expect([brokers.partition.leader, ...brokers.offsets(3)]).toEqual([3, 0, 3, 4]);
-    expect([replicaOn(brokers, 3).log.sizeInBytes, 4 * copyBytes]).toEqual([copyBytes, sizeBytes]);
-    expect(replicaOn(brokers, 3).log.epochAt(offset(0))).toBe(0);
-    const send = (sequence: number) => brokers.produced(3, ['a'], { producer: { id: 5, sequence } });
-    expect([await send(0), await send(2), await send(1)]).toMatchObject([
-      { baseOffset: 0 },
-      { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' },
-      { baseOffset: 4 },
+    expect([brokers.logged(1, 'error'), brokers.logged(2, 'error')]).toEqual([
+      [],
+      [expect.stringContaining('lacks remote.log.storage.system.enable')],
     ]);
-  });
-
-  it.each([
-    [{}, 0],
-    [NO_LOCAL_RETENTION, 3],
-  ])('without follower.fetch.last.tiered.offset.enable and with %j starts at %d', async (config, start) => {
-    const brokers = await withUpload(config, { config: { 'follower.fetch.last.tiered.offset.enable': 'false' } });
-    await brokers.reassign([1, 2, 3]);
-    expect([brokers.partition.isr, brokers.offsets(3)]).toEqual([
-      [1, 2, 3],
-      [0, start, 4],
-    ]);
-  });
-
-  it('copies the log of a leader that has all of it while the store is down', async () => {
-    const brokers = await withUpload();
-    brokers.store.isDown = true;
-    await brokers.reassign([1, 2, 3]);
-    expect([brokers.partition.isr, brokers.offsets(3)]).toEqual([
-      [1, 2, 3],
-      [0, 0, 4],
-    ]);
-    expect(replicaOn(brokers, 3).tiering.recoveryStatus).toBeUndefined();
-  });
-
-  it('otherwise waits for the store, and reports why', async () => {
-    const brokers = await withUpload(NO_LOCAL_RETENTION);
-    brokers.store.isDown = true;
-    await brokers.reassign([1, 2, 3]);
-    expect(brokers.partition.isr).toEqual([1, 2]);
-    expect(replicaOn(brokers, 3).tiering.recoveryStatus?.lastError).toBe('the store is down');
-    brokers.store.isDown = false;
-    await brokers.time.advance(7_000);
-    expect(brokers.partition.isr).toEqual([1, 2, 3]);
-  });
-
-  it('moves to another log directory with its start, epochs and producers', async () => {
-    const brokers = await withUpload(NO_LOCAL_RETENTION, { directories: ['/data', '/b'] });
-    expect(brokers.broker(1).server.context.logDirectories.alterReplicaLogDir(PARTITION, '/b')).toBe('NONE');
-    await brokers.time.advance(2_000);
-    brokers.kill(1, 'power');
-    await brokers.start(1);
-    const { log } = replicaOn(brokers, 1);
-    expect([log.dir, ...brokers.offsets(1), log.epochAt(offset(0))]).toEqual(['/b/events-0', 0, 3, 4, 0]);
-    expect([...log.producers()]).toMatchObject([{ producerId: 5 }]);
-  });
-
-  it('gets lost leader epochs back from the remote log, and uploads nothing before', async () => {
-    const brokers = await withUpload(NO_LOCAL_RETENTION);
-    brokers.kill(2);
-    brokers.disk(2).removeFile('/data/events-0/leader-epoch-checkpoint');
-    brokers.store.isDown = true;
-    await brokers.start(2);
-    await brokers.elect(2);
-    const { log, tiering, role } = replicaOn(brokers, 2);
-    expect([role, log.epochAt(offset(0)), tiering.uploadBlocker]).toEqual(['leader', -1, 'restarting-log']);
-    brokers.store.isDown = false;
-    await brokers.time.advance(6_000);
-    expect([log.epochAt(offset(0)), log.logEndOffset, tiering.uploadBlocker]).toEqual([0, 4, 'active-segment']);
-  });
-});
-
-describe('after an unclean election', () => {
-  it('KAFKA-19599: a leader without its disk returns a retriable error until it has restarted at the remote end', async () => {
-    const brokers = await withUpload();
-    brokers.store.isDown = true;
-    brokers.kill(1);
-    await brokers.loseDisk(2);
-    await brokers.elect(2);
-    const errors = [(await brokers.produced(2, ['x'])).error, (await brokers.fetched(2, 0)).error];
-    expect(errors).toEqual(['KAFKA_STORAGE_ERROR', 'KAFKA_STORAGE_ERROR']);
-    brokers.store.isDown = false;
-    await brokers.time.advance(6_000);
-    expect([brokers.latest(2)?.offset, (await brokers.produced(2, ['x'])).baseOffset]).toEqual([3, 3]);
-  });
-
-  it('a leader continues at the remote end if its manifest or last index is lost, but never while the store is down', async () => {
-    const brokers = await withUpload();
-    brokers.store.points.clear();
-    brokers.store.isDown = true;
-    brokers.kill(1);
-    await brokers.loseDisk(2);
-    await brokers.elect(2);
-    await brokers.time.advance(60_000);
-    expect((await brokers.produced(2, ['x'])).error).toBe('KAFKA_STORAGE_ERROR');
-    brokers.store.isDown = false;
-    await brokers.time.advance(30_000);
-    expect(await brokers.produced(2, ['x'])).toMatchObject({ error: 'NONE', baseOffset: 3 });
-    expect(brokers.offsets(2)).toEqual([0, 3, 4]);
-    expect(replicaOn(brokers, 2).log.epochAt(offset(2))).toBe(brokers.remoteLog?.lastEpoch);
-  });
-
-  it.each([
-    ['leader', true],
-    ['leader', false],
-    ['follower', true],
-    ['follower', false],
-  ])('a %s that restarts quarantines its segments if the store has lost some: %s', async (role, isLost) => {
-    const brokers = await setUp(NO_LOCAL_RETENTION);
-    await brokers.write('a');
-    brokers.kill(2);
-    await brokers.elect(1);
-    await brokers.write('b', 'c');
-    brokers.roll(1);
-    await brokers.write('d');
-    await brokers.upload();
-    brokers.store.hasLostSegments = isLost;
-    if (role === 'leader') brokers.kill(1);
-    await brokers.start(2);
-    await brokers.elect(role === 'leader' ? 2 : 1);
-    expect(brokers.offsets(2).slice(0, 2)).toEqual([0, 3]);
-    const names = brokers.disk(2).list(replicaOn(brokers, 2).log.dir);
-    expect(names.filter((name) => name.endsWith('.quarantined'))).toHaveLength(isLost ? 1 : 0);
-  });
-
-  it('KAFKA-15241: a leader that has diverged from the remote log deletes nothing locally, and restarts', async () => {
-    const brokers = await setUp(NO_LOCAL_RETENTION);
-    await brokers.write('a');
-    brokers.network.block('host1', 'host2');
-    brokers.network.block('host2', 'host1');
-    await brokers.elect(1);
-    await brokers.write('lost-1', 'lost-2');
-    brokers.roll(1);
-    await brokers.write('lost-3');
-    await brokers.elect(2);
-    await brokers.write('b', 'c');
-    brokers.roll(2);
-    await brokers.upload();
-    expect(brokers.offsets(1)).toEqual([0, 0, 4]);
-    await brokers.elect(1);
-    expect(brokers.offsets(1)).toEqual([0, 3, 3]);
-    expect(replicaOn(brokers, 1).log.epochAt(offset(2))).toBe(brokers.remoteLog?.lastEpoch);
-  });
-
-  it.each([
-    ['commit', 'restarts'],
-    ['abort', 'restarts'],
-    ['commit', 'agrees'],
-    ['abort', 'agrees'],
-  ] as const)('the lost %s marker of an uploaded transaction is written by a leader that %s', async (outcome, kind) => {
-    const brokers = await setUp();
-    await writeInTransaction(brokers, 'a', 0);
-    brokers.roll(1);
-    brokers.kill(2);
-    await brokers.elect(1);
-    await endTransaction(brokers, outcome);
-    await brokers.upload();
-    brokers.kill(1);
-    if (kind === 'restarts') brokers.replaceDisk(2);
-    await brokers.start(2);
-    await brokers.elect(2);
-    const replica = replicaOn(brokers, 2);
-    expect([replica.log.logEndOffset, replica.readableEnd('committed')]).toEqual([2, 2]);
-    expect(replica.log.abortedTransactions(offset(0), offset(2))).toHaveLength(outcome === 'abort' ? 1 : 0);
-  });
-
-  it('a restarted replica reports a less complete log than one with more records', async () => {
-    const brokers = await withUpload();
-    brokers.changePartition({ leader: -1, isr: [1] });
-    await brokers.loseDisk(2);
-    brokers.changePartition({ leader: 2, isr: [2] });
-    brokers.network.block('host1', 'host2');
-    await brokers.time.advance(1_000);
-    const logs = [1, 2].map((id) => brokers.broker(id).server.context.replicaLogs.find(PARTITION));
-    expect(logs).toMatchObject([
-      { lastEpoch: 0, logEndOffset: 4 },
-      { lastEpoch: 0, logEndOffset: 3 },
-    ]);
-  });
-
-  it('a replica that is missing records does not come back from the remote log without consent', async () => {
-    const brokers = await withUpload();
-    brokers.kill(1);
-    brokers.kill(2);
-    brokers.disk(2).open('/data/events-0/missing-records', { create: true }).close();
-    await brokers.start(2);
-    await brokers.elect(2);
-    expect(replicaOn(brokers, 2).role).toBe('incomplete');
-  });
-
-  it('a replica that is missing records continues the remote log after an unclean election that its topic allows', async () => {
-    const brokers = await withUpload({ 'unclean.leader.election.enable': 'true' });
-    brokers.kill(1);
-    brokers.kill(2);
-    brokers.disk(2).removeDirectory('/data/events-0');
-    brokers.disk(2).makeDirectory('/data/events-0');
-    brokers.disk(2).open('/data/events-0/missing-records', { create: true }).close();
-    await brokers.start(2);
-    brokers.changePartition({ leader: 2, isr: [2], leaderRecoveryState: 'RECOVERING' });
-    await brokers.time.advance(1_000);
-    expect(await brokers.produced(2, ['e'])).toMatchObject({ error: 'NONE', baseOffset: 3 });
+    expect(replicaOn(brokers, 2).tiering.mayHaveLastCopy()).toBeUndefined();
   });
 });
