@@ -1,5 +1,5 @@
-import { offset } from '@milena/model';
-import { retainedStart, type RetentionInput } from './remote-retention';
+import { emptyRemoteLog, offset } from '@milena/model';
+import { retainedStart, stateWithStart, type RetentionInput } from './remote-retention';
 
 const NOW_MS = 1_800_000_000_000;
 const range = (endOffset: number, ageMs: number, segmentCount = 1) => ({
@@ -36,11 +36,26 @@ describe('retainedStart', () => {
 
   it('continues behind the log start offset, and never lowers it', () => {
     expect(startWith({ logStartOffset: offset(20), retentionMs: 1_500 })).toBe(30);
+    expect(startWith({ logStartOffset: offset(25) })).toBe(25);
     expect(startWith({ logStartOffset: offset(15), retentionMs: 1_500 })).toBe(15);
   });
 
   it('retains a page that is not loaded unless all of it may go', () => {
     const ranges = [range(20, 1_000, 2), range(30, 0)];
     expect([250, 150].map((retentionBytes) => startWith({ ranges, retentionBytes }))).toEqual([0, 20]);
+  });
+});
+
+describe('stateWithStart', () => {
+  const ranges = [range(10, 0), range(20, 1_000, 2), range(30, 2_000)];
+  const state = { ...emptyRemoteLog(4, offset(0)), endOffset: offset(30), lastEpoch: 2, manifest: 'm' };
+
+  it('counts only the ranges that end above the new start', () => {
+    const totals = { sizeBytes: 300, segmentCount: 3, maxTimestamp: NOW_MS - 1_000 };
+    expect(stateWithStart(state, ranges, offset(10))).toEqual({ ...state, ...totals, version: 5, startOffset: 10 });
+  });
+
+  it('empties the remote log from its end on', () => {
+    expect(stateWithStart(state, ranges, offset(30))).toEqual(emptyRemoteLog(5, offset(30)));
   });
 });
