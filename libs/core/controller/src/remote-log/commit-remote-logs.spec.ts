@@ -43,13 +43,19 @@ describe('commitRemoteLogs', () => {
     { manifest: 'm'.repeat(201) },
     { sizeBytes: 0 },
     { segmentCount: -1 },
+    { segmentCount: 0 },
   ])('rejects the malformed state %#', (fields) => {
     const commits = [commitOf(0, remoteState(1, 0, 0)), commitOf(0, { ...remoteState(2, 0, 10), ...fields }, 0)];
     expect(send(tieredCluster(), commits)).toEqual(['ok', 'INVALID_REQUEST']);
   });
 
+  it.each([{ sizeBytes: 1 }, { segmentCount: 1 }, { lastEpoch: 0 }])('rejects an empty state with %j', (fields) => {
+    expect(send(tieredCluster(), [commitOf(0, { ...remoteState(1, 0, 0), ...fields })])).toEqual(['INVALID_REQUEST']);
+  });
+
   it('rejects a request that would not fit into one batch', () => {
     const commits = Array.from({ length: REMOTE_LOG_COMMITS_MAX + 1 }, () => commitOf(0, remoteState(1, 0, 0)));
     expect(send(tieredCluster(), commits)).toBe('INVALID_REQUEST');
+    expect(send(tieredCluster(), commits.slice(1))).toHaveLength(REMOTE_LOG_COMMITS_MAX);
   });
 });

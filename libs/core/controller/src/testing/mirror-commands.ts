@@ -27,12 +27,13 @@ const WALL_MS = 1_000;
 
 /**
  * The transcript commands of mirror topics. A link's name is also its id. `link-version=` and `version=` are what the
- * sender has seen, by default the current ones.
- * - `link LINK [own-cluster] [follows] [schemas] [rf=]`; `update-link LINK` with the same options; `delete-link LINK`
+ * sender has seen, by default the current ones. `excludes` excludes the topics whose names begin with `x`.
+ * - `link LINK [own-cluster] [follows] [schemas] [excludes] [rf=]`; `update-link LINK` with the same options; `delete-link LINK`
  * - `sync LINK TOPIC PARTITIONS [recreated] [KEY=VALUE...]`; `fail TOPIC`; `replace-schemas LINK TOPIC`
- * - `pause|fail-over LINK [TOPIC...]`; `resume LINK [TOPIC...] [truncate=yes]`; `promote LINK [TOPIC...] id=N`
+ * - `pause|fail-over LINK [TOPIC...]`; `resume LINK [TOPIC...] [truncate=yes] [accept=yes]`; `promote LINK [TOPIC...] id=N`
  * - `complete LINK TOPIC:PARTITIONS... id=N`
- * - `report TOPIC-P epoch:N|truncated:A..B|invalid:A..B|missed:A..B [by=] [leader-epoch=] [epoch=]`
+ * - `report TOPIC-P EVENT [by=] [leader-epoch=] [epoch=]`, with `epoch:N`, `checkpoint:MS`, `cutover:STABLE..END`,
+ *   `missed:A..B`, or one of the stops `truncated:A..B`, `invalid:A..B` and `expired:A..B`
  * - `acl LINK|local USER [revoked]`; `quota LINK|local USER [RATE]`
  */
 export const MIRROR_COMMANDS: Readonly<Record<string, Command>> = {
@@ -76,7 +77,7 @@ export const MIRROR_COMMANDS: Readonly<Record<string, Command>> = {
   resume: changeCommand((words) => ({
     action: 'resume',
     truncates: words.includes('truncate=yes'),
-    acceptsMissedTombstones: false,
+    acceptsMissedTombstones: words.includes('accept=yes'),
   })),
   promote: changeCommand((words) => ({
     action: 'promote',
@@ -138,11 +139,12 @@ export function mirrorText({ image }: Scenario, record: MetadataRecord): string 
     return `mirror ${name} v${record.version} ${record.state}${promotion}${from}`;
   }
   if (record.type === 'MirrorPartitionRecord') {
-    const { partitionId, stop, truncation, missedOffsetCount, truncatedOffsetCount, cutover } = record;
+    const { partitionId, stop, truncation, missedOffsetCount, truncatedOffsetCount, cutover, checkpoint } = record;
     const facts = [
       stop && `stopped (${stop.reason} at ${stop.offset})`,
       truncation && `truncate to ${truncation.offset} in epoch ${truncation.leaderEpoch}`,
       cutover && `cutover ${cutover.mirrorEndOffset}/${cutover.sourceEndOffset}`,
+      checkpoint && `${checkpoint.isAccepted ? 'accepted' : 'complete'} at ${checkpoint.atMs} ms`,
       `missed ${missedOffsetCount}, truncated ${truncatedOffsetCount}`,
     ];
     return `mirror ${name}-${partitionId}: ${facts.filter(Boolean).join(', ')}`;
@@ -159,7 +161,7 @@ function settingsOf(words: Words): MirrorLinkSettings {
   const all = { include: ['.*'], exclude: [] };
   return {
     connection: { bootstrapServers: [{ host: 'source', port: 9092 }], tls: undefined, sasl: undefined },
-    topics: all,
+    topics: { ...all, exclude: words.includes('excludes') ? ['x.*'] : [] },
     groups: all,
     mirrorsAcls: true,
     mirrorsQuotas: true,
@@ -185,7 +187,10 @@ function eventOf(word = ''): MirrorPartitionEvent {
   const [startOffset = offset(0), endOffset = offset(0)] = range.split('..').map((text) => offset(Number(text)));
   if (kind === 'epoch') return { kind: 'raise-epoch', epoch: startOffset };
   if (kind === 'missed') return { kind, startOffset, endOffset };
-  const reason = kind === 'truncated' ? 'source-truncated' : 'invalid-batch';
+  if (kind === 'cutover') return { kind, stableOffset: startOffset, endOffset };
+  if (kind === 'checkpoint') return { kind, checkpoint: { atMs: startOffset, offset: endOffset, isAccepted: false } };
+  const reason =
+    kind === 'truncated' ? 'source-truncated' : kind === 'expired' ? 'tombstones-expired' : 'invalid-batch';
   return { kind: 'stop', stop: { reason, offset: startOffset, endOffset, message: '' } };
 }
 
