@@ -1,6 +1,6 @@
 import { crc32c } from '@milena/bytes';
 import { offset, timestampMs } from '@milena/model';
-import { encodeBatch } from '@milena/record-batch';
+import { emptyBatch, encodeBatch, readBatchHeader } from '@milena/record-batch';
 import { selectBatches } from './select-batches';
 
 const LOG = { logStartOffset: offset(0), logEndOffset: offset(10), lastEpoch: 3, leaderEpoch: 5 };
@@ -14,13 +14,26 @@ function batch(at: number, partitionLeaderEpoch: number, magic = 2): Buffer {
   return bytes;
 }
 
-function withUnsafeTimestamp(): Buffer {
+/** A batch at offset 14 with these attributes and this producer id, and a valid CRC. */
+function withAttributes(attributes: number, producerId = -1n): Buffer {
   const bytes = batch(14, 4);
+  bytes.writeInt16BE(attributes, 21);
+  bytes.writeBigInt64BE(producerId, 43);
+  bytes.writeUInt32BE(crc32c(bytes.subarray(21)), 17);
+  return bytes;
+}
+
+const emptied = (bytes: Buffer) => emptyBatch(bytes, readBatchHeader(bytes));
+
+function withUnsafeTimestamp(bytes = batch(14, 4)): Buffer {
   bytes.writeBigInt64BE(2n ** 53n, 35);
   bytes.writeUInt32BE(crc32c(bytes.subarray(21)), 17);
   return bytes;
 }
 
+const GZIP = 0x01;
+const TRANSACTIONAL = 0x10;
+const CONTROL = 0x20;
 const FIRST = batch(12, 4);
 
 describe('selectBatches', () => {
@@ -30,7 +43,7 @@ describe('selectBatches', () => {
       const selected = selectBatches(records.subarray(0, length), LOG);
       expect(selected).toEqual({ bytes: FIRST.length, obstacle: undefined });
     }
-    expect(selectBatches(records, LOG)).toMatchObject({ bytes: records.length });
+    expect(selectBatches(records, LOG)).toEqual({ bytes: records.length, obstacle: undefined });
   });
 
   it.each([
@@ -39,9 +52,36 @@ describe('selectBatches', () => {
     ['an overlap', [batch(13, 4)], { kind: 'invalid', offset: 14 }],
     ['a short message of format v1', [batch(14, 4, 1).subarray(0, 34)], { kind: 'invalid', offset: 14 }],
     ['an intact batch with a timestamp of 2^53', [withUnsafeTimestamp()], { kind: 'invalid', offset: 14 }],
+    ['an empty batch with such a timestamp', [withUnsafeTimestamp(emptied(batch(14, 4)))], { kind: 'invalid' }],
+    ['a message of format v0', [batch(14, 4, 0)], { kind: 'invalid', offset: 14 }],
+    ['a batch that repeats the last offset', [batch(13, 4)], { message: expect.stringContaining('overlaps') }],
+    ['a compressed marker', [withAttributes(CONTROL | GZIP)], { kind: 'invalid' }],
+    ['a marker of producer -2', [withAttributes(CONTROL, -2n)], { kind: 'invalid' }],
+    ['a transaction of producer -2', [withAttributes(TRANSACTIONAL, -2n)], { kind: 'invalid' }],
+    ['a timestamp of 2^53 with a wrong CRC', [withUnsafeTimestamp().fill(0, 17, 21)], { kind: 'corrupt' }],
+    ['a timestamp of 2^53 in an incomplete batch', [withUnsafeTimestamp().subarray(0, -1)], { kind: 'corrupt' }],
+    [
+      'a length below that of a header',
+      [batch(14, 4).fill(0, 8, 21).fill(9, 11, 12).fill(2, 16, 17)],
+      { kind: 'corrupt' },
+    ],
     ['an unknown format', [batch(14, 4, 77)], { kind: 'corrupt' }],
   ])('stops before %s', (_name, rest, obstacle) => {
     expect(selectBatches(Buffer.concat([FIRST, ...rest]), LOG)).toMatchObject({ bytes: FIRST.length, obstacle });
+  });
+
+  it.each([
+    ['a batch that compaction has emptied', emptied(batch(14, 4))],
+    ['a compressed batch', withAttributes(GZIP)],
+    ['a marker without a producer', withAttributes(CONTROL)],
+    ['producer -2 outside a transaction', withAttributes(0, -2n)],
+  ])('accepts %s', (_name, records) => {
+    expect(selectBatches(records, LOG)).toEqual({ bytes: records.length, obstacle: undefined });
+  });
+
+  it('diverges at the start of a batch that contains the log end offset', () => {
+    expect(selectBatches(batch(9, 3), LOG).obstacle).toEqual({ kind: 'diverging', offset: 9 });
+    expect(selectBatches(batch(10, 3), LOG).obstacle).toBeUndefined();
   });
 
   it.each([

@@ -9,6 +9,8 @@ it.each([
     { include: ['.*'], exclude: ['*-dlq'] },
     expect.stringContaining('*-dlq is not a valid regular expression'),
   ],
+  ['a glob, with advice', { include: ['*'], exclude: [] }, expect.stringContaining("write '.*'")],
+  ['an open group', { include: ['(a'], exclude: [] }, expect.not.stringContaining("write '.*'")],
   ['1,000 names', { include: names(500), exclude: names(500) }, expect.stringContaining('too large together')],
 ])('checks a selector with %s', (_, selector, problem) => {
   expect(selectorProblem(selector)).toEqual(problem);

@@ -9,6 +9,19 @@ describe('MirrorLag', () => {
     expect([9, 10, 19, 20].map((end) => lag.caughtUpAtMs(end))).toEqual([undefined, 200, 200, 300]);
   });
 
+  it('has no lag once the mirror has all records, also after the source was truncated', () => {
+    const lag = new MirrorLag();
+    lag.observe({ source: 20, mirror: 5 }, 100);
+    lag.observe({ source: 5, mirror: 5 }, 200);
+    expect([lag.caughtUpAtMs(5), lag.caughtUpAtMs(20)]).toEqual([200, 200]);
+  });
+
+  it('is exact for a short backlog, however long the source is idle', () => {
+    const lag = new MirrorLag();
+    for (let nowMs = 1; nowMs < 1_000; nowMs += 1) lag.observe({ source: Math.min(nowMs, 32), mirror: 0 }, nowMs);
+    expect([1, 2, 31, 32].map((end) => lag.caughtUpAtMs(end))).toEqual([1, 2, 31, 999]);
+  });
+
   it('never understates a constant lag, and overstates it by less than a quarter', () => {
     const lag = new MirrorLag();
     const measured: number[] = [];

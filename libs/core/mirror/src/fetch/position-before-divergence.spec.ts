@@ -16,6 +16,26 @@ function logOf(epochs: readonly number[]) {
 }
 
 describe('positionBeforeDivergence', () => {
+  it.each([
+    ['an earlier end', [4, 2], [2, 3], [3, 2]],
+    ['an earlier end of epoch 0', [2, 0], [0, 1], [1, 0]],
+    ['an earlier epoch', [4, 2], [0, 9], [2, 0]],
+    ['an earlier epoch at the same offset', [2, 2], [0, 2], [2, 0]],
+    ['no common record', [4, 2], [0, 0], [0, -1]],
+    ['the same position', [4, 2], [2, 4], undefined],
+    ['the same epoch, of which the mirror has less', [4, 1], [1, 4], undefined],
+    ['a later epoch', [4, 2], [3, 1], undefined],
+    ['a fetch without an epoch', [4, -1], [-1, 1], undefined],
+    ['an epoch that does not move the position', [2, 0], [-1, 9], undefined],
+  ])('decides on a response with %s', (_name, [at, epoch], [diverging, end], expected) => {
+    const rejected = { offset: offset(at!), epoch: epoch! };
+    const next = positionBeforeDivergence(logOf([0, 0, 2, 2]), rejected, {
+      epoch: diverging!,
+      endOffset: offset(end!),
+    });
+    expect(next && [next.offset, next.epoch]).toEqual(expected);
+  });
+
   it('finds the end of the common prefix, also if the logs have alternating epochs after it', () => {
     const epochs = (values: readonly number[]) =>
       fc.array(fc.constantFrom(...values), { maxLength: 6 }).map((list) => list.sort((left, right) => left - right));

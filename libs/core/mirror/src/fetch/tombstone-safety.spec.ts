@@ -26,9 +26,21 @@ it.each<[string, Partial<TombstoneKnowledge>, { expired: boolean; due: boolean }
   ['lacks records of the checkpoint', { checkpoint: checkpoint(1, 11) }, { expired: true, due: false }],
   ['has caught up', { checkpoint: checkpoint(5), completeAtMs: NOW_MS }, { expired: false, due: false }],
   ['has an old checkpoint', { checkpoint: checkpoint(7), completeAtMs: NOW_MS }, { expired: false, due: true }],
+  ['is at the limit of the retention', { createdAtMs: NOW_MS - 0.9 * 24 * HOUR_MS }, { expired: false, due: false }],
+  ['is at the interval', { checkpoint: checkpoint(6), completeAtMs: NOW_MS }, { expired: false, due: false }],
+  [
+    'was complete when it was accepted',
+    { checkpoint: checkpoint(50, 0, true), completeAtMs: ago(50) },
+    { expired: false, due: false },
+  ],
   ['is not compacted', { isCompacted: false, completeAtMs: NOW_MS }, { expired: false, due: false }],
   ['is empty, without any retention', { completeAtMs: NOW_MS, deleteRetentionMs: 0 }, { expired: false, due: true }],
   ['is behind since an acceptance', { checkpoint: checkpoint(50, 0, true) }, { expired: false, due: false }],
+  [
+    'has caught up since an acceptance',
+    { checkpoint: checkpoint(1, 0, true), completeAtMs: NOW_MS },
+    { expired: false, due: true },
+  ],
   ['fell behind again', { checkpoint: checkpoint(50, 0, true), completeAtMs: ago(30) }, { expired: true, due: true }],
 ])('decides for a partition that %s', (_name, change, expected) => {
   const known = { ...NEW_LEADER, ...change };

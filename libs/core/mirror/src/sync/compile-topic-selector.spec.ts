@@ -1,4 +1,4 @@
-import { compileTopicSelector } from './compile-topic-selector';
+import { compileLeftOut, compileTopicSelector } from './compile-topic-selector';
 
 const NAMES = ['orders', '_schemas', '__consumer_offsets', '__transaction_state', '__remote_log_metadata'];
 
@@ -11,5 +11,14 @@ describe('compileTopicSelector', () => {
   ])('with include %j and mirrorsSchemas %j selects %j', (include, mirrorsSchemas, selected) => {
     const isSelected = compileTopicSelector({ topics: { include, exclude: [] }, mirrorsSchemas }, '_schemas');
     expect(NAMES.filter(isSelected)).toEqual(selected);
+  });
+});
+
+describe('compileLeftOut', () => {
+  it('leaves out what is excluded, but neither the mirrored schemas nor what is merely no longer included', () => {
+    const topics = { include: [], exclude: ['_.*'] };
+    expect(['orders', '_old', '_schemas'].filter(compileLeftOut({ topics, mirrorsSchemas: true }, '_schemas'))).toEqual(
+      ['_old'],
+    );
   });
 });

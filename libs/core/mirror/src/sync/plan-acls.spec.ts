@@ -8,6 +8,7 @@ import {
   type MirrorLinkSettings,
 } from '@milena/metadata';
 import { offset } from '@milena/model';
+import { LINK, MirrorImage } from '../testing/mirror-image';
 import { planAcls } from './plan-acls';
 
 const settings = {
@@ -44,12 +45,31 @@ describe('planAcls', () => {
     [{ ...acl('CLUSTER', 'kafka-cluster'), principal: 'User:mirror', operation: 'DESCRIBE' }, 'ignored'],
     [{ ...acl('CLUSTER', 'kafka-cluster'), principal: 'User:mirror', operation: 'DESCRIBE_CONFIGS' }, 'ignored'],
     [{ ...acl('CLUSTER', 'kafka-cluster'), principal: 'User:mirror', operation: 'ALTER' }, 'withheld'],
+    [
+      { ...acl('CLUSTER', 'kafka-cluster'), principal: 'User:mirror', operation: 'DESCRIBE', permissionType: 'DENY' },
+      'withheld',
+    ],
+    [{ ...acl('USER', '*'), principal: 'User:mirror', operation: 'DESCRIBE' }, 'withheld'],
     [{ ...acl('TOPIC', '*'), principal: 'User:mirror' }, 'created'],
   ];
   it.each(cases.map(([each, verdict]) => [aclText(each), verdict, each] as const))('%s is %s', (_, verdict, each) => {
     expect(plan([each], [{ type: 'TopicRecord', name: 'orders.local', topicId: 'local' }])).toEqual({
       created: verdict === 'created' ? [each] : [],
       withheld: verdict === 'withheld' ? [each] : [],
+      revoked: [],
+    });
+  });
+
+  it('mirrors the ACLs of its own mirror that it no longer selects, but not of the mirror of another link', () => {
+    const image = new MirrorImage().mirror('old').mirror('orders', { linkId: 'other' }).image;
+    const source = [
+      acl('TOPIC', 'old'),
+      acl('TOPIC', 'orders'),
+      { ...acl('CLUSTER', 'kafka-cluster'), operation: 'DESCRIBE' } as const,
+    ];
+    expect(planAcls(image, { link: LINK, isTopicSelected: (name) => name === 'orders' }, source)).toEqual({
+      created: source.slice(0, 1),
+      withheld: source.slice(1),
       revoked: [],
     });
   });

@@ -1,6 +1,6 @@
 import { CONFIG_SOURCES } from '@milena/config-schema';
 import { LONG_MAX_TEXT } from '@milena/model';
-import { planConfigs } from './plan-configs';
+import { initialConfigs, planConfigs } from './plan-configs';
 
 type Configs = Record<string, string>;
 
@@ -27,8 +27,11 @@ describe('planConfigs', () => {
   });
 
   it('deletes what the source no longer sets, but never falls back to the retention of this cluster', () => {
-    const local = { 'segment.ms': '5', 'retention.ms': '-1', 'flush.ms': '1' };
-    expect(plan({ set: { 'flush.ms': '1' }, local }).changes).toStrictEqual({ 'segment.ms': undefined });
+    const local = { 'segment.ms': '5', 'message.timestamp.after.max.ms': '7', 'retention.ms': '-1', 'flush.ms': '1' };
+    expect(plan({ set: { 'flush.ms': '1' }, local })).toStrictEqual({
+      changes: { 'segment.ms': undefined },
+      skipped: [],
+    });
   });
 
   it('leaves throttles and tiering alone on both sides', () => {
@@ -43,8 +46,13 @@ describe('planConfigs', () => {
   it('reports an unknown key and an invalid value, and mirrors the rest', () => {
     expect(plan({ set: { constructor: 'x', 'segment.bytes': '100', 'segment.ms': '5' } })).toEqual({
       changes: { 'segment.ms': '5' },
-      skipped: ['unknown topic config constructor', expect.stringContaining('segment.bytes')],
+      skipped: ['unknown topic config constructor', expect.stringMatching(/100.*segment.bytes|segment.bytes.*100/)],
     });
+  });
+
+  it('ignores a value that the source hides', () => {
+    const hidden = { name: 'segment.ms', value: null, configSource: CONFIG_SOURCES.topic };
+    expect(planConfigs([hidden], new Map())).toEqual({ changes: new Map(), skipped: [] });
   });
 
   it('translates message.timestamp.difference.max.ms, unless its successors are set', () => {
@@ -55,5 +63,21 @@ describe('planConfigs', () => {
       [before]: '7',
       [after]: '3',
     });
+  });
+});
+
+describe('initialConfigs', () => {
+  it.each([
+    ['compact', true, 'compact'],
+    ['compact', false, 'delete'],
+    ['', true, 'delete'],
+  ])('for the policy %j and a start time %s has the policy %s, and no retention', (policy, hasStartTime, expected) => {
+    const source = Object.entries({ 'delete.retention.ms': '5', 'cleanup.policy': policy }).map(([name, value]) => ({
+      name,
+      value,
+      configSource: CONFIG_SOURCES.topic,
+    }));
+    const configs = initialConfigs(source, hasStartTime);
+    expect([configs.get('cleanup.policy'), configs.get('retention.ms')]).toEqual([expected, '-1']);
   });
 });

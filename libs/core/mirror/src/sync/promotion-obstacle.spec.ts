@@ -23,4 +23,30 @@ describe('promotionObstacle', () => {
     });
     expect(obstacle).toEqual(waitingFor && { waitingFor, message: expect.stringContaining('b-1') });
   });
+
+  it.each([
+    [{ stop: STOP }],
+    [{ source: { ...SOURCE, unchangedSinceMs: 2_000 } }],
+    [{ source: { ...SOURCE, lastStableOffset: 8 } }],
+    [{ mirror: undefined }],
+  ])('names the first of the partitions that have %j', (change) => {
+    const partitions = ['a-0', 'b-1'].map((name) => ({ ...READY, ...change, name }));
+    expect(promotionObstacle(partitions, { idleMs: 5_000, readAtMs: 6_000 })?.message).toContain('a-0');
+  });
+
+  it('names the partition that was written last, and the last error of a mirror', () => {
+    const messageOf = (partitions: PromotedPartition[]) =>
+      promotionObstacle(partitions, { idleMs: 5_000, readAtMs: 6_000 })?.message;
+    const written = [2_000, 4_000, 3_000].map((ms) => ({
+      ...READY,
+      name: `t-${ms}`,
+      source: { ...SOURCE, unchangedSinceMs: ms },
+    }));
+    expect(messageOf(written)).toContain('t-4000');
+    const behind = (error: string) => messageOf([{ ...READY, mirror: { ...MIRROR, highWatermark: 8, error } }]);
+    expect([behind(''), behind('timeout')]).toEqual([
+      expect.stringMatching(/at 9\.$/),
+      expect.stringMatching(/timeout$/),
+    ]);
+  });
 });

@@ -67,6 +67,17 @@ function differences(source: BatchView[], mirror: BatchView[], options: Partial<
   return found;
 }
 
+function withHeaders(...headers: [key: string, value: string | null][]): BatchView {
+  const record = {
+    key: null,
+    value: null,
+    headers: headers.map(([key, value]) => ({ key, value: value === null ? null : Buffer.from(value) })),
+  };
+  return batch(0, 'a', { records: [record] });
+}
+
+const withoutKey = (at: number) => batch(at, 'a', { records: [{ key: null, value: Buffer.of(1) }] });
+
 const AB = batch(0, 'a=1 b=1');
 const A = batch(2, 'a=2');
 const C = batch(3, 'c=1');
@@ -96,6 +107,12 @@ describe('the comparison of a compacted topic', () => {
       [AB, batch(2, 'z=1'), batch(3, 'a=2')],
       [without(AB, 0), batch(2, 'z=1'), batch(3, 'a=2')],
     ],
+    [
+      'a delete horizon of records with headers',
+      [without(withHeaders(['h', '1'], ['i', null]), -1, 5_000)],
+      [withHeaders(['h', '1'], ['i', null])],
+    ],
+    ['a record without a key', [withoutKey(0)], []],
     ['a deleted key', [A, batch(3, 'a')], []],
     ['an aborted transaction', [inTransaction, marker(1, 'abort'), A], [A]],
   ])('accepts %s', (_name, source, mirror) => {
@@ -107,6 +124,39 @@ describe('the comparison of a compacted topic', () => {
     ['a key whose later record is missing too', [AB, A, C], [without(AB, 0), C], ['missing 2-3']],
     ['a committed transaction', [inTransaction, marker(1, 'commit'), marker(2, 'abort')], [], ['missing 0-1']],
     ['another value', [without(AB, 0)], [batch(0, 'a=1 b=2')], ['different 0-2']],
+    ['another key', [A], [batch(2, 'b=2')], ['different 2-3']],
+    ['a tombstone for a value', [A], [batch(2, 'a')], ['different 2-3']],
+    ['a value for a tombstone', [batch(2, 'a')], [A], ['different 2-3']],
+    ['one of two values', [AB], [batch(0, 'a=1 b=2')], ['different 0-2']],
+    ['one more header', [withHeaders()], [withHeaders(['h', '1'])], ['different 0-1']],
+    [
+      'another header key',
+      [withHeaders(['h', '1'], ['i', '1'])],
+      [withHeaders(['h', '1'], ['j', '1'])],
+      ['different 0-1'],
+    ],
+    ['another header value', [withHeaders(['h', '1'])], [withHeaders(['h', '2'])], ['different 0-1']],
+    [
+      'the transaction of another producer',
+      [batch(0, 'x=1', { ...TRANSACTION, producerId: 8 }), marker(1, 'abort')],
+      [],
+      ['missing 0-1'],
+    ],
+    [
+      'a record outside the aborted transaction',
+      [batch(0, 'x=1', { ...TRANSACTION, isTransactional: false }), marker(1, 'abort')],
+      [],
+      ['missing 0-1'],
+    ],
+    [
+      'a transaction whose marker is empty',
+      [inTransaction, view(emptyBatch(marker(1, 'abort').bytes, marker(1, 'abort').header))],
+      [],
+      ['missing 0-1'],
+    ],
+    ['missing records in the order of their offsets', [batch(0, 'a=1 b=1 a=2')], [], ['missing 1-3']],
+    ['a record before a batch that only the mirror has', [AB], [without(AB, 1), A], ['missing 1-2']],
+    ['a record before one without a key', [A, withoutKey(3)], [], ['missing 2-3']],
     ['another timestamp', [A], [batch(2, 'a=2', { timestamp: 2_000 })], ['different 2-3']],
     ['another producer', [inTransaction], [batch(0, 'x=1')], ['different 0-1']],
     ['another outcome', [marker(1, 'commit')], [marker(1, 'abort')], ['different 1-2']],
@@ -118,5 +168,62 @@ describe('the comparison of a compacted topic', () => {
     const options = { mirrorCleanOffset: 3 };
     expect(differences([AB, A, C], [without(AB, 1)], options)).toEqual(['missing 3-4']);
     expect(differences([AB], [without(batch(0, 'a=9 b=1'), 1)], options)).toEqual(['different 0-2']);
+  });
+});
+
+describe('PartitionComparison', () => {
+  const NO_RECORDS = { source: [], mirror: [] };
+  const comparing = (options: Partial<PartitionComparisonOptions> = {}) =>
+    new PartitionComparison({ isCompacted: true, mirrorCleanOffset: 0, unresolved: [], ...options });
+
+  it('counts equal and compacted batches', () => {
+    const comparison = comparing();
+    comparison.add({ source: AB, mirror: AB }, NO_RECORDS);
+    comparison.add({ source: undefined, mirror: A }, NO_RECORDS);
+    expect(comparison).toMatchObject({ equalBatchCount: 1, equalBytes: AB.bytes.length, compactedBatchCount: 1 });
+  });
+
+  it.each([
+    ['equal batches', {}, A, A, false],
+    ['a missing batch', { mirrorCleanOffset: 2 }, A, undefined, true],
+    ['a batch that the mirror may have removed itself', { mirrorCleanOffset: 3 }, A, undefined, false],
+    ['an extra batch', {}, undefined, A, false],
+    ['a topic that is not compacted', { isCompacted: false }, A, undefined, false],
+  ])('decides whether it needs the records of %s', (_name, options, source, mirror, expected) => {
+    expect(comparing(options).needsRecords({ source, mirror })).toBe(expected);
+  });
+
+  it('reports skipped offsets only of a compacted topic, joins adjacent ranges of a kind, and retains 100', () => {
+    const compacted = comparing();
+    const plain = comparing({ isCompacted: false });
+    for (const each of [compacted, plain]) each.addSkipped(0, 2);
+    compacted.add({ source: A, mirror: batch(2, 'a=2 b=1') }, NO_RECORDS);
+    compacted.addSkipped(4, 4);
+    for (let at = 10; at < 1_000; at += 2) compacted.addSkipped(at, at + 1);
+    expect([plain.differences, compacted.differences.length]).toEqual([[], 100]);
+    expect(compacted.differences.slice(0, 3).map(({ startOffset }) => startOffset)).toEqual([0, 2, 10]);
+  });
+
+  it('reports a record as missing at once if 50,000 are unresolved', () => {
+    const unresolved = Array.from({ length: 50_000 }, (_, at) => ({ offset: at, keyChecksum: at, producerId: -1 }));
+    const comparison = comparing({ unresolved });
+    comparison.add({ source: A, mirror: undefined }, { source: decodeRecords(A.bytes), mirror: [] });
+    expect(comparison.differences).toEqual([{ kind: 'missing', startOffset: 2, endOffset: 3 }]);
+  });
+});
+
+describe('pairBatches', () => {
+  it('pairs the batches that have an offset of the range, in offset order', () => {
+    const sides = {
+      source: { batches: [AB, C, batch(4, 'd')], nextOffset: 5 },
+      mirror: { batches: [A], nextOffset: 5 },
+    };
+    expect(pairBatches(sides, { fromOffset: 2, endOffset: 4 })).toEqual({
+      pairs: [
+        { source: undefined, mirror: A },
+        { source: C, mirror: undefined },
+      ],
+      nextOffset: 4,
+    });
   });
 });
