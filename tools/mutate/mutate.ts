@@ -5,15 +5,16 @@
 //                  and the mutants that no seed reaches, and does not fail for them
 //   --only TEXT    mutants whose path or name contains it; may be repeated
 //   --sample N     N of the mutants, chosen by the hash of their names: the same ones in every run
-//   --seeds N      seeds to run against a mutant that survives the specs (3)
+//   --seeds N      seeds to run against a mutant that survives the specs (3); with 0, no seed runs at all
 //   --workers N    processes to use (2)
 import { fork, type ChildProcess } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { bundleTests } from './bundle-tests.ts';
+import { bundleTests, mutateSuite, type MutatedSuite } from './bundle-tests.ts';
 import type { Mutant } from './mutants.ts';
+import { SIMULATED_SUITE, SUITES, type Suite } from './rules.ts';
 import type { SurveyedTest, Task, TaskResult, TestKind } from './tasks.ts';
 
 interface TestedMutant extends Mutant {
@@ -40,10 +41,15 @@ const bundle = resolve('dist', 'mutate', `${process.pid}.cjs`);
 /** A worker process that runs tests. It is replaced when a mutant crashes or hangs it. */
 class Worker {
   #child: ChildProcess | undefined;
+  readonly #args: string[];
+
+  constructor(seeds: Suite['seeds']) {
+    this.#args = [bundle, JSON.stringify(seeds)];
+  }
 
   /** Runs a task and returns its result, or undefined on timeout. */
   async run(task: Task, withinMs: number) {
-    const child = (this.#child ??= fork(join(import.meta.dirname, 'worker.ts'), [bundle]));
+    const child = (this.#child ??= fork(join(import.meta.dirname, 'worker.ts'), this.#args));
     const timer = setTimeout(() => child.kill('SIGKILL'), withinMs);
     const result = await new Promise<TaskResult | undefined>((settle) =>
       child
@@ -93,6 +99,21 @@ async function testAll(mutants: Mutant[], workers: Worker[]) {
   return tested.sort((left, right) => left.id - right.id);
 }
 
+/** Tests those of the `selected` mutants that belong to a suite. */
+async function testSuite(suite: MutatedSuite, selected: Mutant[]) {
+  const mutants = suite.mutants.filter((mutant) => selected.includes(mutant));
+  if (mutants.length === 0) return [];
+  const seeds = Number(flags.seeds) === 0 ? [] : suite.seeds;
+  const workers = Array.from({ length: Number(flags.workers) }, () => new Worker(seeds));
+  try {
+    await bundleTests(bundle, suite);
+    return await testAll(mutants, workers);
+  } finally {
+    for (const worker of workers) worker.end();
+    rmSync(bundle, { force: true });
+  }
+}
+
 /** Prints the outcome and returns whether the run passed. */
 function report(tested: TestedMutant[]) {
   const { spec = [], simulation = [], hung = [], survived = [] } = Object.groupBy(tested, ({ fate }) => fate);
@@ -136,13 +157,9 @@ function select(mutants: Mutant[]) {
   return matching.slice(0, Number(sample));
 }
 
-const workers = Array.from({ length: Number(flags.workers) }, () => new Worker());
-try {
-  const mutants = select(await bundleTests(bundle, { simulationOnly: flags.simulation }));
-  const tested = await testAll(mutants, workers);
-  if (flags.simulation) reportSimulation(tested);
-  else process.exitCode = report(tested) ? 0 : 1;
-} finally {
-  for (const worker of workers) worker.end();
-  rmSync(bundle, { force: true });
-}
+const suites = (flags.simulation ? [SIMULATED_SUITE] : SUITES).map(mutateSuite);
+const selected = select(suites.flatMap(({ mutants }) => mutants));
+const outcomes: TestedMutant[] = [];
+for (const suite of suites) outcomes.push(...(await testSuite(suite, selected)));
+if (flags.simulation) reportSimulation(outcomes);
+else process.exitCode = report(outcomes) ? 0 : 1;

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { performance } from 'node:perf_hooks';
 import { expect } from 'expect';
 import type { Simulation } from '../sim/tasks.ts';
-import { SEEDS } from './rules.ts';
+import type { Suite } from './rules.ts';
 import type { SurveyedTest, Task, TaskResult, TestKind } from './tasks.ts';
 
 /**
@@ -38,7 +38,8 @@ function isMutant(id: number) {
 const it = withEach((name, run) => tests.push({ kind: 'spec', name, run }));
 Object.assign(globalThis, { expect, it, test: it, describe: withEach((_, declare) => declare()), isMutant });
 const { runSeed }: Simulation = createRequire(import.meta.url)(process.argv[2]!);
-for (const [profile, count] of SEEDS) {
+const seeds: Suite['seeds'] = JSON.parse(process.argv[3]!);
+for (const [profile, count] of seeds) {
   for (let seed = 1; seed <= count; seed += 1) {
     const run = async () => expect((await runSeed(profile, seed)).violation).toBeUndefined();
     tests.push({ kind: 'simulation', name: `${profile} seed ${seed}`, run });
@@ -72,11 +73,16 @@ async function survey(): Promise<TaskResult> {
   return { tests: found };
 }
 
+/** When each spec last killed a mutant. Such a spec runs first, because it often kills the next mutant too. */
+const lastKills = new Map<number, number>();
+
 async function testMutant({ mutant = -1, panel = [] }: Task): Promise<TaskResult> {
+  panel.sort((left, right) => (lastKills.get(right.index) ?? 0) - (lastKills.get(left.index) ?? 0));
   for (const { index, steps } of panel) {
     if (await passes(index, { mutant, stepsMax: STEPS_MIN + STEPS_FACTOR * steps })) continue;
     const { kind, name } = tests[index]!;
     if (kind === 'simulation') return { killedBy: kind };
+    lastKills.set(index, performance.now());
     // A spec that fails because of state left by its earlier run has not killed the mutant.
     return (await passes(index)) ? { killedBy: kind } : { problem: `${name} cannot be repeated: ${trial.error}` };
   }
@@ -84,6 +90,8 @@ async function testMutant({ mutant = -1, panel = [] }: Task): Promise<TaskResult
 }
 
 async function runTask(task: Task) {
+  // A message arrives in the nextTick queue. There, virtual time would not wait for the microtasks of the first test.
+  await Promise.resolve();
   process.send?.(await (task.panel === undefined ? survey() : testMutant(task)));
 }
 
