@@ -66,9 +66,9 @@ describe('preferred leaders', () => {
 
 describe('with an allowed leader imbalance of 50 percent', () => {
   /** The partitions for which each step elects a leader. A step examines two partitions. */
-  function steps(partitions: readonly Partial<PartitionState>[], rules = rulesWith()) {
+  function steps(partitions: readonly Partial<PartitionState>[], rules = rulesWith(), skipped = new Set<number>()) {
     const { image } = clusterWith(partitions).scenario;
-    const leaders = new PreferredLeaders(image, 50);
+    const leaders = new PreferredLeaders(image, 50, skipped);
     const context = { rulesOf: () => rules, limits: { partitionsMax: 2, recordsMax: 9 } };
     const elected: number[][] = [];
     while (!leaders.isDone) elected.push(leaders.step(image, context).map(({ partitionId }) => partitionId));
@@ -88,6 +88,10 @@ describe('with an allowed leader imbalance of 50 percent', () => {
 
   it('a preferred leader whose log directory is offline is skipped', () => {
     expect(steps([{ leader: 2 }], rulesWith({ hasDirectory: (id) => id !== 1 }))).toEqual([[], []]);
+  });
+
+  it('a skipped broker regains no leadership, and the others do', () => {
+    expect(steps([{ leader: 2 }, { replicas: [3, 2, 1] }], rulesWith(), new Set([1])).flat()).toEqual([1]);
   });
 
   it('a topic that is deleted during the pass is skipped', () => {
