@@ -28,6 +28,11 @@ it.each([
     { heldMs: 2_500, responseMs: 4_000, electionMs: Infinity },
     true,
   ],
+  [
+    'keeps trying when a slow response may be from a new controller',
+    { heldMs: 9_000, responseMs: 2_000, electionMs: Infinity },
+    true,
+  ],
   ['keeps trying when a new controller renews the session', { heldMs: 5_000, responseMs: 1, electionMs: 2_500 }, true],
 ])('a broker whose id is already registered %s', async (_name, { heldMs, responseMs, electionMs }, isRegistered) => {
   const time = createVirtualTime();

@@ -8,6 +8,8 @@ import type { Registrar } from './registrar';
 
 const CALL_TIMEOUT_MS = 5_000;
 const BACKOFF = { initialMs: 20, maxMs: 500 };
+/** A response that takes this share of `duplicateIdTimeoutMs` may have waited for a controller election. */
+const SLOW_RESPONSE_SHARE = 1 / 8;
 
 /** Registration errors that are not retriable. */
 const NON_RETRIABLE_ERRORS: ReadonlySet<ErrorName> = new Set<ErrorName>([
@@ -81,7 +83,8 @@ export class BrokerRegistrar implements Registrar {
   /**
    * Whether to stop retrying after this error. The timeout is measured to the send time, `sentAtMs`, because a
    * delayed response may describe an old state. It restarts with each controller epoch, because a new controller gives
-   * every registered broker a new session, even a dead one.
+   * every registered broker a new session, even a dead one. It also restarts after a slow response, which may be from a
+   * new controller that this broker has not heard of yet.
    */
   #isFinal({ code }: Failure, sentAtMs: number): boolean {
     if (code !== 'DUPLICATE_BROKER_REGISTRATION') {
@@ -90,7 +93,9 @@ export class BrokerRegistrar implements Registrar {
     }
     const { clock, duplicateIdTimeoutMs, controllerEpoch } = this.options;
     const epoch = controllerEpoch();
-    if (this.#duplicateSince?.epoch !== epoch) this.#duplicateSince = { epoch, sinceMs: clock.monotonicMs() };
+    const nowMs = clock.monotonicMs();
+    const isSlow = nowMs - sentAtMs > duplicateIdTimeoutMs * SLOW_RESPONSE_SHARE;
+    if (isSlow || this.#duplicateSince?.epoch !== epoch) this.#duplicateSince = { epoch, sinceMs: nowMs };
     return sentAtMs - this.#duplicateSince.sinceMs > duplicateIdTimeoutMs;
   }
 }
