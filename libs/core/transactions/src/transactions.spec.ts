@@ -203,6 +203,24 @@ describe('a transactional id', () => {
     expect(fixture.shown).toBe('PrepareAbort 100/1');
   });
 
+  it.each([
+    [60_000, 120_001],
+    [60_001, 60_001],
+    [900_000_000, 60_001],
+  ])('has its transaction aborted after the wall clock was set back by %i ms', (backMs, abortedAfterMs) => {
+    const fixture = new TransactionFixture();
+    fixture.wallMs += backMs;
+    fixture.init();
+    fixture.add(100, 0);
+    const later = (ms: number) => {
+      fixture.wallMs += ms;
+      fixture.apply(() => abortTimedOut(fixture.image, fixture.wallMs));
+      return fixture.shown;
+    };
+    const shown = [later(-backMs), later(abortedAfterMs - 1), later(1)];
+    expect(shown).toEqual(['Ongoing 100/0', 'Ongoing 100/0', 'PrepareAbort 100/1']);
+  });
+
   it('verifies that its open transaction includes the given partitions', () => {
     const fixture = new TransactionFixture();
     fixture.init();
