@@ -4,7 +4,7 @@ import type { BrokerServer } from '@milena/broker-server';
 import type { ControllerServer } from '@milena/controller-server';
 import type { MetadataImage } from '@milena/metadata';
 import { randomUuid, type TopicPartition } from '@milena/model';
-import { limitOpenFiles, type Disk, type DiskLock, type Logger } from '@milena/platform';
+import { FilePool, limitOpenFiles, type Disk, type DiskLock, type Logger } from '@milena/platform';
 import { createMemoryDisk, createMemoryNetwork } from '@milena/platform/memory';
 import { claimedDisk, claimDirectory } from '@milena/platform-node/portable';
 import { readMetaProperties } from '@milena/raft-driver';
@@ -192,7 +192,8 @@ export class Cluster {
   }
 
   #newDisk(): Disk {
-    if (this.#claim !== undefined) return limitOpenFiles(withMovableTime(claimedDisk, this.time), OPEN_FILES_MAX);
+    if (this.#claim !== undefined)
+      return limitOpenFiles(withMovableTime(claimedDisk, this.time), new FilePool(OPEN_FILES_MAX));
     const disk = createMemoryDisk({ clock: this.time });
     // The limit is reported but not enforced: the broker rejects produce requests in time, and writes need not sum all
     // file sizes.

@@ -1,9 +1,6 @@
 import {
   chmodSync,
-  closeSync,
   existsSync,
-  fsync,
-  fsyncSync,
   mkdirSync,
   openSync,
   readdirSync,
@@ -14,20 +11,25 @@ import {
   unlinkSync,
   utimesSync,
   constants,
+  type StatsFs,
 } from 'node:fs';
-import { promisify } from 'node:util';
-import type { Disk, OpenOptions } from '@milena/platform';
+import { open } from 'node:fs/promises';
+import type { Disk, DiskSpace, OpenOptions } from '@milena/platform';
 import { diskCall, diskError, systemCode } from './disk-call';
 import { fileLockHolder, takeFileLock } from './file-lock';
 import { NodeFile } from './node-file';
-import { SyncSlots } from './sync-slots';
 
-const fsyncInThread = promisify(fsync);
-/** One per process, like the thread pool that it divides. */
-const syncSlots = new SyncSlots();
+/** The permissions of a new file, before the umask. */
+export const FILE_MODE = 0o644;
 
-function openFlags({ create = false, readOnly = false }: OpenOptions): number {
-  return (readOnly ? constants.O_RDONLY : constants.O_RDWR) | (create ? constants.O_CREAT : 0);
+/** The flags of open(2) for the options of `Disk.open`. */
+export function openFlags({ create = false, exclusive = false, readOnly = false }: OpenOptions): number {
+  const access = readOnly ? constants.O_RDONLY : constants.O_RDWR;
+  return access | (create ? constants.O_CREAT : 0) | (exclusive ? constants.O_EXCL : 0);
+}
+
+export function spaceOf({ blocks, bavail, bsize }: StatsFs): DiskSpace {
+  return { totalBytes: blocks * bsize, freeBytes: bavail * bsize };
 }
 
 /** Runs a file system call, and returns `otherwise` if the file does not exist. */
@@ -41,12 +43,12 @@ function unlessMissing<T>(operation: string, path: string, call: () => T, otherw
 }
 
 function openDescriptor(path: string, options: OpenOptions = {}): number {
-  return diskCall('open', path, () => openSync(path, openFlags(options), 0o644));
+  return diskCall('open', path, () => openSync(path, openFlags(options), FILE_MODE));
 }
 
 /** The `Disk` implementation for the real file system. */
 export const nodeDisk: Disk = {
-  open: (path, options) => new NodeFile(path, openDescriptor(path, options), syncSlots),
+  open: (path, options) => new NodeFile(path, openDescriptor(path, options)),
   exists: existsSync,
   list(dir) {
     return unlessMissing('list', dir, () => readdirSync(dir).sort(), []);
@@ -54,10 +56,7 @@ export const nodeDisk: Disk = {
   isDirectory(path) {
     return unlessMissing('isDirectory', path, () => statSync(path).isDirectory(), false);
   },
-  space(path) {
-    const { blocks, bavail, bsize } = diskCall('space', path, () => statfsSync(path));
-    return { totalBytes: blocks * bsize, freeBytes: bavail * bsize };
-  },
+  space: (path) => spaceOf(diskCall('space', path, () => statfsSync(path))),
   makeDirectory(path) {
     diskCall('makeDirectory', path, () => mkdirSync(path, { recursive: true }));
   },
@@ -81,15 +80,10 @@ export const nodeDisk: Disk = {
   },
   lock: takeFileLock,
   lockHolder: fileLockHolder,
-  async fsyncDirectory(dir, { urgent = false } = {}) {
+  async fsyncDirectory(dir) {
     try {
-      const descriptor = openSync(dir, constants.O_RDONLY | constants.O_DIRECTORY);
-      try {
-        if (urgent) fsyncSync(descriptor);
-        else await syncSlots.run(descriptor, () => fsyncInThread(descriptor));
-      } finally {
-        closeSync(descriptor);
-      }
+      const handle = await open(dir, constants.O_RDONLY | constants.O_DIRECTORY);
+      await handle.sync().finally(() => handle.close());
     } catch (error) {
       throw diskError(error, dir, 'fsyncDirectory');
     }

@@ -1,8 +1,7 @@
-import { closeSync, fdatasync, fdatasyncSync, fstatSync, ftruncateSync, read, readSync, writeSync } from 'node:fs';
+import { closeSync, fdatasync, fstatSync, ftruncateSync, read, readSync, writeSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { DiskError, type DiskFile, type SyncOptions } from '@milena/platform';
+import { DiskError, type DiskFile } from '@milena/platform';
 import { diskCall, diskError } from './disk-call';
-import type { SyncSlots } from './sync-slots';
 
 const fdatasyncInThread = promisify(fdatasync);
 
@@ -14,11 +13,14 @@ export class NodeFile implements DiskFile {
   constructor(
     readonly path: string,
     readonly descriptor: number,
-    private readonly syncSlots: SyncSlots,
   ) {}
 
   size(): number {
     return this.#call('size', () => fstatSync(this.descriptor).size);
+  }
+
+  cachedFrom(): number {
+    return 0;
   }
 
   pread(target: Buffer, position: number): number {
@@ -72,22 +74,17 @@ export class NodeFile implements DiskFile {
     this.#call('truncate', () => ftruncateSync(this.descriptor, size));
   }
 
-  async fdatasync({ urgent = false }: SyncOptions = {}): Promise<void> {
-    if (urgent) this.#call('fdatasync', () => fdatasyncSync(this.descriptor));
-    else await this.#syncInThread();
-  }
-
   close(): void {
     if (!this.#open) return;
     this.#open = false;
     this.#closeWhenIdle();
   }
 
-  async #syncInThread(): Promise<void> {
+  async fdatasync(): Promise<void> {
     this.#checkOpen('fdatasync');
     this.#callsInFlight += 1;
     try {
-      await this.syncSlots.run(this.descriptor, () => fdatasyncInThread(this.descriptor));
+      await fdatasyncInThread(this.descriptor);
     } catch (error) {
       throw diskError(error, this.path, 'fdatasync');
     } finally {

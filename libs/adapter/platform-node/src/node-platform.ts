@@ -1,8 +1,17 @@
-import { limitOpenFiles, type Logger, type Meter, type Platform, type Tracer } from '@milena/platform';
+import {
+  createWriteBehindDisk,
+  FilePool,
+  limitOpenFiles,
+  type Logger,
+  type Meter,
+  type Platform,
+  type Tracer,
+} from '@milena/platform';
 import { NATIVE_CODECS } from './compression/native-codecs';
 import { nodeClock } from './node-clock';
 import { createNodeCompressor } from './compression/node-compressor';
 import { nodeDisk } from './node-disk';
+import { NodeDiskWriter } from './node-disk-writer';
 import { createNodeRandom } from './node-random';
 import { nodeTimers } from './node-timers';
 import { openFilesLimit } from './open-files-limit';
@@ -22,11 +31,14 @@ export interface NodePlatformOptions {
 
 /** Creates the `Platform` of a real process: system clock, timers, file system, RocksDB and native codecs. */
 export function createNodePlatform({ logger, tracer, meter }: NodePlatformOptions): Platform {
+  const pool = new FilePool(Math.min(LOG_FILES_MAX, Math.floor(openFilesLimit() * LOG_FILES_SHARE)));
+  const ports = { target: nodeDisk, pool, clock: nodeClock, timers: nodeTimers, logger };
   return {
     clock: nodeClock,
     timers: nodeTimers,
     random: createNodeRandom(),
-    disk: limitOpenFiles(nodeDisk, Math.min(LOG_FILES_MAX, Math.floor(openFilesLimit() * LOG_FILES_SHARE))),
+    disk: limitOpenFiles(nodeDisk, pool),
+    writeBehind: (options) => createWriteBehindDisk({ ...ports, ...options, writer: new NodeDiskWriter(options.root) }),
     stateStores: createRocksDbStateStores({ logger }),
     compressor: createNodeCompressor(NATIVE_CODECS),
     logger,

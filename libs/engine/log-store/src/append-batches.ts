@@ -87,6 +87,7 @@ function append(log: LogState, { bytes, headers, appendTimestamp }: PlacedBatche
     if (error instanceof DiskError) undo(log, before, error);
     throw error;
   }
+  log.unwritten.appended(before);
   const { baseOffset: firstOffset } = first;
   const { lastOffset } = last;
   return success({ firstOffset, lastOffset, appendTimestamp, logStartOffset: log.logStartOffset, isDuplicate: false });
@@ -140,7 +141,7 @@ function writeRun(log: LogState, bytes: Buffer, headers: readonly LoggedBatch[])
     atMs,
   };
   active.append(bytes, headers, log.config.indexIntervalBytes);
-  active.tail.appended(mark, log.config);
+  active.tail.appended(mark, log.config, active.file.cachedFrom());
   log.logEndOffset = last.nextOffset;
   log.writtenEndOffset = last.nextOffset;
   log.flusher.dataChanged();

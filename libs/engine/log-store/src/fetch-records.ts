@@ -49,7 +49,9 @@ export function fetchRecords(log: LogState, read: LogFetch, owner: TieredLog): F
   const reader = log.remoteReader;
   if (reader !== undefined && read.from < localLogStartOffset(log) && read.from >= log.logStartOffset)
     return fetchRemote(log, read, { owner, reader });
-  return isRecent(log, read.from) ? fetchTail(log, read) : deferToDisk(log, read, owner);
+  // A read of the tail can still miss, in the older entries of a transaction index.
+  const fetched = isRecent(log, read.from) ? log.queue.ifCached(() => fetchTail(log, read)) : undefined;
+  return fetched ?? deferToDisk(log, read, owner);
 }
 
 /** Repeats a fetch until its remote records are cached, or the monotonic time `deadlineMs` has come. */

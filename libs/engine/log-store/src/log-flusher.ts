@@ -1,5 +1,5 @@
 import { minOffset, type Offset } from '@milena/model';
-import { DiskError, type Disk, type SyncOptions } from '@milena/platform';
+import { DiskError, type Disk, type DiskQueue } from '@milena/platform';
 import type { LeaderEpochCache } from '@milena/replication';
 import { markFailedSync } from './checkpoints/failed-sync';
 import { formatLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
@@ -15,6 +15,7 @@ export const LEADER_EPOCH_FILE = 'leader-epoch-checkpoint';
 /** The parts of a log that a `LogFlusher` makes durable. The log owns them. */
 export interface FlushedLog {
   readonly disk: Disk;
+  readonly queue: DiskQueue;
   readonly dir: string;
   readonly segments: SegmentList;
   readonly epochs: LeaderEpochCache;
@@ -140,13 +141,13 @@ export class LogFlusher {
     return true;
   }
 
-  /** Flushes the log and resolves to the new recovery point. `options` apply only if no flush is in progress. */
-  flush(options?: SyncOptions): Promise<Offset> {
+  /** Flushes the log and resolves to the new recovery point. */
+  flush(): Promise<Offset> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     // Check this first: the queued flush may be about to start, and a third flush running beside it would skip the
     // fsyncs.
     if (this.#queued !== undefined) return this.#queued;
-    if (this.#running === undefined) return this.#start(options);
+    if (this.#running === undefined) return this.#start();
     this.#queued = this.#running.then(
       () => {
         this.#queued = undefined;
@@ -160,15 +161,15 @@ export class LogFlusher {
     return this.#queued;
   }
 
-  #start(options?: SyncOptions): Promise<Offset> {
-    const running = this.#syncAll(options).finally(() => {
+  #start(): Promise<Offset> {
+    const running = this.#syncAll().finally(() => {
       this.#running = undefined;
     });
     this.#running = running;
     return running;
   }
 
-  async #syncAll(options?: SyncOptions): Promise<Offset> {
+  async #syncAll(): Promise<Offset> {
     const { segments, logEndOffset } = this.log;
     const end = logEndOffset();
     // A log that was never written to has no directory.
@@ -187,8 +188,8 @@ export class LogFlusher {
     this.#parents = [];
     this.#truncatedTo = undefined;
     try {
-      for (const segment of unsynced) if (!this.#isStopped) await segment.sync(segment !== segments.active, options);
-      if (!this.#isStopped) await this.#syncMetadata(marks, options);
+      for (const segment of unsynced) if (!this.#isStopped) await segment.sync(segment !== segments.active);
+      if (!this.#isStopped) await this.#syncMetadata(marks);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       // The directory was renamed during the flush because the partition was removed, so the error does not matter.
@@ -197,6 +198,9 @@ export class LogFlusher {
         this.#restoreDirtyFlags(marks);
       } else {
         markFailedSync(this.log.disk, this.log.dir);
+        // The owner may exit when it learns of the failure, and the next start needs the marker.
+        const marked = this.log.queue.drained();
+        if (marked !== undefined) await marked;
         this.fail(error);
       }
       throw error;
@@ -219,33 +223,32 @@ export class LogFlusher {
     return this.#recoveryPoint;
   }
 
-  async #syncSnapshot(at: Offset, options?: SyncOptions): Promise<void> {
+  async #syncSnapshot(at: Offset): Promise<void> {
     const { disk, dir } = this.log;
     const path = `${dir}/${segmentFileName(at, 'snapshot')}`;
     // A truncation or retention may have deleted it meanwhile.
     if (!disk.exists(path)) return;
     const file = disk.open(path);
     try {
-      await file.fdatasync(options);
+      await file.fdatasync();
     } finally {
       file.close();
     }
   }
 
-  async #syncMetadata(marks: DirtyFlags, options?: SyncOptions): Promise<void> {
+  async #syncMetadata(marks: DirtyFlags): Promise<void> {
     const { disk, dir, epochs, metadata } = this.log;
-    await metadata.save(options);
-    if (marks.snapshot !== undefined && !this.#isStopped) await this.#syncSnapshot(marks.snapshot, options);
+    await metadata.save();
+    if (marks.snapshot !== undefined && !this.#isStopped) await this.#syncSnapshot(marks.snapshot);
     if (this.#isStopped) return;
     if (marks.epochs) {
       const text = formatLeaderEpochCheckpoint(epochs.entries);
       await replaceFile(disk, `${dir}/${LEADER_EPOCH_FILE}`, text, {
         writer: metadata.topicId ?? 'new',
-        ...options,
       });
     } else if (marks.names) {
-      await disk.fsyncDirectory(dir, options);
+      await disk.fsyncDirectory(dir);
     }
-    for (const parent of marks.parents) await disk.fsyncDirectory(parent, options);
+    for (const parent of marks.parents) await disk.fsyncDirectory(parent);
   }
 }

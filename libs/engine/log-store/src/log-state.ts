@@ -1,4 +1,5 @@
 import type { Offset } from '@milena/model';
+import type { DiskQueue } from '@milena/platform';
 import type { LeaderEpochCache, ProducerState } from '@milena/replication';
 import type { SupersededSegments } from './compaction/superseded-segments';
 import type { DiskReads } from './disk-reads/disk-reads';
@@ -16,6 +17,7 @@ import type { StaleStateMarker } from './checkpoints/stale-state-marker';
 import type { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import type { RemoteReader } from './remote-reads/remote-reader';
 import type { SegmentList } from './segments/segment-list';
+import type { UnwrittenAppends } from './unwritten-appends';
 
 /** The mutable state of an open log, shared by the modules that implement its operations. */
 export interface LogState {
@@ -35,6 +37,9 @@ export interface LogState {
   readonly staleState: StaleStateMarker;
   readonly metadata: PartitionMetadata;
   readonly flusher: LogFlusher;
+  /** The queue of `options.disk`. */
+  readonly queue: DiskQueue;
+  readonly unwritten: UnwrittenAppends;
   readonly recovery: LogRecovery;
   config: LogConfig;
   producers: ProducerState;

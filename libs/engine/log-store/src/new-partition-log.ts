@@ -1,4 +1,5 @@
 import { ZERO_OFFSET, type Uuid } from '@milena/model';
+import { inlineQueue } from '@milena/platform';
 import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
@@ -16,6 +17,7 @@ import type { LogState } from './log-state';
 import type { PartitionLogOptions } from './partition-log-types';
 import { PartitionLog } from './partition-log';
 import { SegmentList } from './segments/segment-list';
+import { UnwrittenAppends } from './unwritten-appends';
 
 /**
  * Creates the log of a partition that has no directory yet. The first append creates the directory, so thousands of
@@ -27,7 +29,8 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
   const epochs = new LeaderEpochCache();
   const metadata = new PartitionMetadata(disk, dir, { topicId, isDurable: false });
   const mirrorMarker = new MirrorMarker(options, []);
-  const flushed = { disk, dir, segments, epochs, metadata, logEndOffset: () => state.logEndOffset };
+  const queue = options.queue ?? inlineQueue(disk);
+  const flushed = { disk, queue, dir, segments, epochs, metadata, logEndOffset: () => state.logEndOffset };
   const state: LogState = {
     options,
     config,
@@ -49,6 +52,8 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     logEndOffset: ZERO_OFFSET,
     writtenEndOffset: ZERO_OFFSET,
     firstDirtyOffset: ZERO_OFFSET,
+    queue,
+    unwritten: new UnwrittenAppends(queue, (error) => state.flusher.fail(error)),
     truncations: 0,
     isRestarting: false,
     reads: options.reads ?? new DiskReads(),

@@ -1,5 +1,5 @@
 import { invariant, minOffset, ZERO_OFFSET } from '@milena/model';
-import type { Disk } from '@milena/platform';
+import { inlineQueue, type Disk } from '@milena/platform';
 import { SupersededSegments } from './compaction/superseded-segments';
 import { loadLog } from './load-log';
 import { DiskReads } from './disk-reads/disk-reads';
@@ -12,6 +12,7 @@ import { OffsetMarker } from './checkpoints/offset-marker';
 import { parentDirectory } from './checkpoints/small-file';
 import { StaleStateMarker } from './checkpoints/stale-state-marker';
 import { undoInterruptedRestart } from './tiering/restart-log';
+import { UnwrittenAppends } from './unwritten-appends';
 
 /**
  * Returns the directories to fsync so that `dir` survives a crash: its parent, and the parent of each ancestor that
@@ -43,7 +44,8 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
     invariant(metadata.assign(topicId).ok, 'a partition without a topic id must accept any topic id', { dir });
   }
   const { segments, epochs } = loaded;
-  const flushed = { disk, dir, segments, epochs, metadata, logEndOffset: () => state.logEndOffset };
+  const queue = options.queue ?? inlineQueue(disk);
+  const flushed = { disk, queue, dir, segments, epochs, metadata, logEndOffset: () => state.logEndOffset };
   const isAsLeft = loaded.isAsLeft && !isRenamed;
   const flusher = new LogFlusher(flushed, loaded.recoveryPoint, { parents, isAsLeft });
   for (const segment of loaded.rebuilt) flusher.rolled(segment);
@@ -57,6 +59,8 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
     staleState: StaleStateMarker.read(disk, dir),
     writtenEndOffset: loaded.logEndOffset,
     firstDirtyOffset: minOffset(options.firstDirtyOffset ?? ZERO_OFFSET, loaded.logEndOffset),
+    queue,
+    unwritten: new UnwrittenAppends(queue, (error) => state.flusher.fail(error)),
     truncations: 0,
     isRestarting: false,
     reads: options.reads ?? new DiskReads(),

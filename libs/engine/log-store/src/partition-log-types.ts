@@ -1,6 +1,6 @@
 import type { LazyBytes } from '@milena/bytes';
 import type { Failure, Offset, TimestampMs, TopicPartition, Uuid } from '@milena/model';
-import type { Clock, Disk, Logger } from '@milena/platform';
+import type { Clock, Disk, DiskQueue, Logger } from '@milena/platform';
 import type { DiskReads } from './disk-reads/disk-reads';
 import type { LogConfig } from './log-config';
 import type { RecoveryRules } from './recovery-rules';
@@ -9,6 +9,8 @@ import type { FoundRecord } from './find-by-timestamp';
 
 export interface PartitionLogOptions {
   readonly disk: Disk;
+  /** The queue of `disk`, if that is a `QueuedDisk`. */
+  readonly queue?: DiskQueue | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Path of the partition directory. It is created if missing. */

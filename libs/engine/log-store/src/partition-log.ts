@@ -8,7 +8,7 @@ import {
   type TopicPartition,
   type Uuid,
 } from '@milena/model';
-import type { DiskError, SyncOptions } from '@milena/platform';
+import type { DiskError } from '@milena/platform';
 import type { BatchHeader } from '@milena/record-batch';
 import type { ProducerEntry, EpochEnd } from '@milena/replication';
 import { appendAsFollower, appendAsLeader } from './append-batches';
@@ -42,7 +42,7 @@ import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
 
 /**
  * The log of one partition on disk, in Kafka's file format, used for both data partitions and the metadata log. It has
- * a single owner. A synchronous call has reached the page cache when it returns, and is durable after a later `flush`.
+ * a single owner. An append survives `kill -9` once `writtenOffset` has passed it, and is durable after a later `flush`.
  * I/O errors are thrown as DiskError. A failed append leaves the log unchanged. A failed fsync, or an append that
  * cannot be rolled back, marks the log as failed permanently: `failure` is set, methods that return a Result return
  * KAFKA_STORAGE_ERROR, and the others throw `failure`.
@@ -101,6 +101,16 @@ export class PartitionLog {
 
   get logEndOffset(): Offset {
     return this.log.logEndOffset;
+  }
+
+  /** The kernel has all records below this offset. The others are in the queue of the log directory. */
+  get writtenOffset(): Offset {
+    return this.log.unwritten.firstOffset ?? this.log.logEndOffset;
+  }
+
+  /** The listener that is called when the writer thread has advanced `writtenOffset`. */
+  set onWritten(listener: () => void) {
+    this.log.unwritten.onWritten = listener;
   }
 
   /** The latest epoch in the leader epoch cache, or -1 if the cache is empty. */
@@ -434,12 +444,12 @@ export class PartitionLog {
 
   /**
    * Makes everything appended before this call durable (batches, then leader epochs and directory entries) and resolves
-   * to the new recovery point. Concurrent calls share fsyncs; `options` apply only if no flush is in progress. Rejects
+   * to the new recovery point. Concurrent calls share fsyncs. Rejects
    * with DiskError: a failed fsync marks the log as failed, but after a full disk (`isOutOfSpace`) a later flush may
    * succeed.
    */
-  flush(options?: SyncOptions): Promise<Offset> {
-    return this.log.flusher.flush(options);
+  flush(): Promise<Offset> {
+    return this.log.flusher.flush();
   }
 
   /** Reports that recovery-point-offset-checkpoint now durably contains this recovery point of the log. */

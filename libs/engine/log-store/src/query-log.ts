@@ -47,11 +47,11 @@ export function rangeError(log: LogState, from: Offset): Result<never> | undefin
   return undefined;
 }
 
-/** Whether offset `from` is in the tail of the log, where a read is unlikely to miss the page cache. */
+/** Whether offset `from` is in the tail of the log, where a read is unlikely to need the disk. */
 export function isRecent({ segments, logEndOffset, config, options }: LogState, from: Offset): boolean {
   if (from >= logEndOffset || segments.isEmpty) return true;
-  const { tail, size } = segments.active;
-  tail.expire(options.clock.monotonicMs(), size, config);
+  const { tail, size, file } = segments.active;
+  if (tail.start !== undefined) tail.expire(options.clock.monotonicMs(), size, config, file.cachedFrom());
   return from >= (tail.start?.offset ?? Infinity);
 }
 

@@ -1,7 +1,7 @@
 /**
- * The file system interface used by logs. Synchronous methods work on the page cache and are cheap. Their changes are
- * lost in a power failure unless synced: file contents with `fdatasync`, and directory entries (create, rename, remove)
- * with `fsyncDirectory` on the parent. An I/O error throws DiskError. After a failed sync the data must be treated as
+ * The file system interface used by logs. Synchronous methods work on the page cache, or on a queue in front of it (see
+ * `QueuedDisk`). Their changes are lost in a power failure unless synced: file contents with `fdatasync`, and directory
+ * entries (create, rename, remove) with `fsyncDirectory` on the parent. An I/O error throws DiskError. After a failed sync the data must be treated as
  * lost, because a successful retry proves nothing.
  */
 export interface Disk {
@@ -34,7 +34,7 @@ export interface Disk {
   lock(path: string): DiskLock | undefined;
   /** Describes the holder of the lock on `path` for error messages (`process 4711`); undefined if it is not locked. */
   lockHolder(path: string): string | undefined;
-  fsyncDirectory(dir: string, options?: SyncOptions): Promise<void>;
+  fsyncDirectory(dir: string): Promise<void>;
 }
 
 /** Total and free space of a disk, in bytes. */
@@ -47,21 +47,14 @@ export interface DiskSpace {
 export interface OpenOptions {
   /** Creates the file if it does not exist. */
   readonly create?: boolean;
+  /** With `create`: throws EEXIST if the file exists. */
+  readonly exclusive?: boolean;
   readonly readOnly?: boolean;
   /**
    * For long-lived files of which there may be thousands: the file need not hold a descriptor while it is unused (see
    * limitOpenFiles). After the file is renamed or removed, only `close` may be called.
    */
   readonly onDemand?: boolean;
-}
-
-/** Options of `fdatasync` and `fsyncDirectory`. */
-export interface SyncOptions {
-  /**
-   * If true, the sync may block the event loop instead of using a thread, which saves two thread wake-ups on a busy
-   * machine. Use it only for the few syncs that the entire process waits for, as in an election.
-   */
-  readonly urgent?: boolean;
 }
 
 /** A lock on a path, held until released or the process ends. */
@@ -74,6 +67,8 @@ export interface DiskFile {
   readonly path: string;
   /** Current length of the file. */
   size(): number;
+  /** The position from which this process has the file in its own memory. 0 if `pread` relies on the page cache instead. */
+  cachedFrom(): number;
   /**
    * Reads into `target` from `position` and returns the byte count, which is less than the length of `target` only at
    * the end of the file.
@@ -88,11 +83,12 @@ export interface DiskFile {
   pwrite(source: Uint8Array, position: number): void;
   /** Truncates the file to `size`, or extends it with zeros. */
   truncate(size: number): void;
-  fdatasync(options?: SyncOptions): Promise<void>;
+  fdatasync(): Promise<void>;
   close(): void;
 }
 
 const NO_SPACE_CODES: readonly string[] = ['ENOSPC', 'EDQUOT'];
+const NO_DESCRIPTOR_CODES: readonly string[] = ['EMFILE', 'ENFILE'];
 const SYNCS: readonly string[] = ['fdatasync', 'fsyncDirectory'];
 
 /** An I/O error with its errno code (ENOENT, ENOSPC, EIO ...), path and operation. */
@@ -114,5 +110,10 @@ export class DiskError extends Error {
    */
   get isOutOfSpace(): boolean {
     return NO_SPACE_CODES.includes(this.code) && !SYNCS.includes(this.operation);
+  }
+
+  /** Whether the call failed only because the process or the system had too many open files. */
+  get isOutOfDescriptors(): boolean {
+    return NO_DESCRIPTOR_CODES.includes(this.code);
   }
 }

@@ -31,7 +31,7 @@ export class FilePool {
 
   /** Opens a descriptor for the file, evicting other files first if the pool is full. */
   admit(file: PoolMember, open: () => DiskFile): DiskFile {
-    while (this.#open.size >= this.openMax) this.#releaseOne();
+    while (this.#open.size >= Math.max(1, this.openMax)) this.#releaseOne();
     const opened = open();
     file.wasUsedAgain = false;
     this.#open.add(file);

@@ -6,16 +6,19 @@ export { DeadlineTimer } from './deadline-timer';
 export { pause, sleep, type Timer, type Timers } from './timers';
 export type { Random } from './random';
 export type { CompressionCodec, Compressor, DecompressionFailure, InlineDecompression } from './compressor';
-export {
-  DiskError,
-  type Disk,
-  type DiskFile,
-  type DiskLock,
-  type DiskSpace,
-  type OpenOptions,
-  type SyncOptions,
-} from './disk';
+export { DiskError, type Disk, type DiskFile, type DiskLock, type DiskSpace, type OpenOptions } from './disk';
+export { FilePool } from './file-pool';
 export { limitOpenFiles } from './limit-open-files';
+export {
+  inlineQueue,
+  openDiskQueue,
+  type DiskPlatform,
+  type DiskQueue,
+  type DiskQueueOptions,
+  type QueuedDisk,
+} from './write-behind/disk-queue';
+export type { BatchOutcome, DiskChange, DiskWriter, FileSlot, FileStatus } from './write-behind/disk-writer';
+export { createWriteBehindDisk } from './write-behind/write-behind-disk';
 export {
   MAX_RANGE_ENTRIES,
   StateStoreError,

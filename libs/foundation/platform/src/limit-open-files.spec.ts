@@ -1,4 +1,5 @@
 import { DiskError, type Disk, type DiskFile } from './disk';
+import { FilePool } from './file-pool';
 import { limitOpenFiles } from './limit-open-files';
 import { createMemoryDisk, createVirtualTime, describeDiskContract, type MemoryDisk } from './testing';
 
@@ -11,7 +12,7 @@ describeDiskContract('a disk with one descriptor', () => {
   const disk = createMemoryDisk();
   disk.makeDirectory('/work');
   return {
-    disk: onDemand(limitOpenFiles(disk, 1)),
+    disk: onDemand(limitOpenFiles(disk, new FilePool(1))),
     dir: '/work',
     settle: (promise) => promise,
     cleanUp: () => undefined,
@@ -49,7 +50,7 @@ describe('files that share descriptors', () => {
 
   it('are all usable within the limit plus two background syncs, and release all descriptors when closed', async () => {
     const { disk, open, most } = counted(createMemoryDisk());
-    const files = openMany(limitOpenFiles(disk, 10), 200);
+    const files = openMany(limitOpenFiles(disk, new FilePool(10)), 200);
     for (const [index, file] of files.entries()) file.pwrite(Buffer.from(`file ${index}`), 0);
     expect(files.map(text)).toEqual(files.map((_, index) => `file ${index}`));
     expect(most()).toBe(12);
@@ -62,7 +63,7 @@ describe('files that share descriptors', () => {
     const memory = createMemoryDisk();
     const opened: string[] = [];
     const disk = limitedTo(memory, (path, options) => (opened.push(path), memory.open(path, options)));
-    const limited = limitOpenFiles(disk, 10);
+    const limited = limitOpenFiles(disk, new FilePool(10));
     const others = openMany(limited, 200);
     const hot = limited.open('/hot', { create: true, onDemand: true });
     for (const file of others) {
@@ -74,7 +75,7 @@ describe('files that share descriptors', () => {
 
   it('are durable after a sync, even if written through an evicted descriptor', async () => {
     const disk = createMemoryDisk();
-    const limited = limitOpenFiles(disk, 1);
+    const limited = limitOpenFiles(disk, new FilePool(1));
     const [first, second] = openMany(limited, 2);
     first?.pwrite(Buffer.from('first'), 0);
     second?.pwrite(Buffer.from('second'), 0);
@@ -87,7 +88,7 @@ describe('files that share descriptors', () => {
   it('fail every later sync if data was lost while they had no descriptor', async () => {
     const time = createVirtualTime();
     const disk = createMemoryDisk({ timers: time.timers, syncLatencyMs: { min: 1, max: 1 } });
-    const limited = limitOpenFiles(disk, 1);
+    const limited = limitOpenFiles(disk, new FilePool(1));
     const [first, second] = openMany(limited, 2);
     first?.pwrite(Buffer.from('lost'), 0);
     disk.fail({ operation: 'fdatasync', code: 'EIO', times: 1 });
@@ -114,7 +115,7 @@ describe('files that share descriptors', () => {
           };
         },
       }),
-      4,
+      new FilePool(4),
     );
     const files = openMany(limited, 4);
     expect(open()).toBe(4);

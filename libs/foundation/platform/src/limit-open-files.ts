@@ -1,17 +1,14 @@
 import { DiskError, type Disk } from './disk';
-import { FilePool } from './file-pool';
+import type { FilePool } from './file-pool';
 import { PooledFile } from './pooled-file';
 
-const OUT_OF_DESCRIPTORS: readonly string[] = ['EMFILE', 'ENFILE'];
-
 /**
- * Wraps a disk so that all files opened `onDemand` share at most `openMax` descriptors. If another call fails because
+ * Wraps a disk so that all files opened `onDemand` share the descriptors of `pool`. If another call fails because
  * the process is out of descriptors, the pool closes some and the call is retried.
  */
-export function limitOpenFiles(disk: Disk, openMax: number): Disk {
-  const pool = new FilePool(Math.max(1, openMax));
+export function limitOpenFiles(disk: Disk, pool: FilePool): Disk {
   const isOutOfDescriptors = (error: unknown): boolean =>
-    error instanceof DiskError && OUT_OF_DESCRIPTORS.includes(error.code) && pool.shrink();
+    error instanceof DiskError && error.isOutOfDescriptors && pool.shrink();
   const withFreeDescriptor = <T>(call: () => T): T => {
     try {
       return call();
@@ -41,12 +38,12 @@ export function limitOpenFiles(disk: Disk, openMax: number): Disk {
     removeDirectory: (path) => withFreeDescriptor(() => disk.removeDirectory(path)),
     lock: (path) => withFreeDescriptor(() => disk.lock(path)),
     lockHolder: (path) => disk.lockHolder(path),
-    async fsyncDirectory(dir, options) {
+    async fsyncDirectory(dir) {
       try {
-        await disk.fsyncDirectory(dir, options);
+        await disk.fsyncDirectory(dir);
       } catch (error) {
         if (!isOutOfDescriptors(error)) throw error;
-        await disk.fsyncDirectory(dir, options);
+        await disk.fsyncDirectory(dir);
       }
     },
   };

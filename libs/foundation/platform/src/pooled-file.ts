@@ -1,4 +1,4 @@
-import { DiskError, type DiskFile, type SyncOptions } from './disk';
+import { DiskError, type DiskFile } from './disk';
 import type { FilePool, PoolMember } from './file-pool';
 
 /**
@@ -35,6 +35,10 @@ export class PooledFile implements DiskFile, PoolMember {
     return this.#opened().size();
   }
 
+  cachedFrom(): number {
+    return this.#opened().cachedFrom();
+  }
+
   pread(target: Buffer, position: number): number {
     return this.#opened().pread(target, position);
   }
@@ -55,9 +59,9 @@ export class PooledFile implements DiskFile, PoolMember {
     file.truncate(size);
   }
 
-  async fdatasync(options?: SyncOptions): Promise<void> {
+  async fdatasync(): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;
-    const synced = this.#recordFailure(this.#opened().fdatasync(options));
+    const synced = this.#recordFailure(this.#opened().fdatasync());
     this.#isDirty = false;
     await (this.#settling === undefined ? synced : Promise.all([this.#settling, synced]));
   }
@@ -65,7 +69,9 @@ export class PooledFile implements DiskFile, PoolMember {
   /** Records a sync failure, so that later syncs fail too instead of falsely succeeding. */
   #recordFailure(synced: Promise<void>): Promise<void> {
     return synced.catch((error: unknown) => {
-      this.#failure ??= error;
+      // A queued write that waits for free space is not lost.
+      if (error instanceof DiskError && error.isOutOfSpace) this.#isDirty = true;
+      else this.#failure ??= error;
       throw error;
     });
   }
@@ -99,6 +105,8 @@ export class PooledFile implements DiskFile, PoolMember {
     const file = this.reopen();
     try {
       await this.#recordFailure(file.fdatasync());
+    } catch (error) {
+      if (this.#failure !== undefined) throw error;
     } finally {
       file.close();
     }

@@ -1,4 +1,13 @@
-import { DiskError, limitOpenFiles, noMeter, noTracer, type Disk, type Logger, type Platform } from '@milena/platform';
+import {
+  DiskError,
+  FilePool,
+  limitOpenFiles,
+  noMeter,
+  noTracer,
+  type Disk,
+  type Logger,
+  type Platform,
+} from '@milena/platform';
 import {
   createMemoryDisk,
   createMemoryStateStores,
@@ -171,7 +180,7 @@ export class Machine {
       if (!incarnation.alive) throw new DiskError('EBADF', path, 'open');
       return seen.open(path, options);
     };
-    return limitOpenFiles(withMethods(seen, { open }), OPEN_FILES_MAX);
+    return limitOpenFiles(withMethods(seen, { open }), new FilePool(OPEN_FILES_MAX));
   }
 
   /** Simulates kill -9 (`keep`) or a power loss (the other modes). Does nothing if the machine is down. */

@@ -67,16 +67,20 @@ async function formatAndOpenDirectory(
     config: { ...DEFAULT_LOG_CONFIG, retentionMs: undefined, retentionBytes: undefined },
     checkpointIntervalMs: server.number('log.flush.offset.checkpoint.interval.ms'),
     deleteDelayMs: withoutDynamicConfigs(server).number('log.segment.delete.delay.ms'),
+    writeBufferBytes: server.number('log.dir.write.buffer.bytes'),
   });
   return { id: formatted.properties.directoryId, logs, isNew: formatted.written };
 }
 
 async function openLocked(
-  { disk, clock, timers, meter, random, logger }: Platform,
+  { disk, writeBehind, clock, timers, meter, random, logger }: Platform,
   path: string,
-  options: Pick<Parameters<typeof openLogDirectory>[0], 'config' | 'checkpointIntervalMs' | 'deleteDelayMs'>,
+  options: Pick<
+    Parameters<typeof openLogDirectory>[0],
+    'config' | 'checkpointIntervalMs' | 'deleteDelayMs' | 'writeBufferBytes'
+  >,
 ): Promise<LogDirectory> {
-  const ports = { disk, clock, timers, meter, random, logger };
+  const ports = { disk, writeBehind, clock, timers, meter, random, logger };
   const opened = await openLogDirectory({ ...ports, path, verify: undefined, ...options });
   if (opened.ok) return opened.value;
   const holder = disk.lockHolder(`${path}/.lock`);

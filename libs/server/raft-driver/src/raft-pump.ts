@@ -290,7 +290,7 @@ class Pump implements RaftPump {
 
   #mergeFlushes(): GroupFlush {
     return createGroupFlush({
-      flush: ({ isUrgent }) => this.#options.log.flush({ urgent: isUrgent }),
+      flush: () => this.#options.log.flush(),
       onFlushed: (flush) => {
         this.#noteCommitted();
         this.#input(() => this.#raft.flushed(flush));

@@ -129,7 +129,7 @@ export class BrokerReplicas implements ReplicaManager {
   /** Creates a broker's replica manager and registers `ReplicaService` with the service host. */
   constructor(private readonly options: ReplicaManagerOptions) {
     const { platform, config, image, principal, brokerEpoch, controllerChannel, connector, remoteReads } = options;
-    const { clock, timers, random, disk, compressor, logger, tracer, meter } = platform;
+    const { clock, timers, random, compressor, logger, tracer, meter } = platform;
     const { nodeId, limits, server } = config;
     this.#isRackAware = (server.string('replica.selector.class') ?? '') !== '';
     this.#throttles = {
@@ -153,8 +153,9 @@ export class BrokerReplicas implements ReplicaManager {
     this.#followers = new FollowerSessions(new Purgatory(platform, limits.parkedFetchMax));
     const reserveBytes = server.number('log.dir.reserve.bytes');
     const onFull = () => this.#maintenance.expire();
-    const diskSpace = { disk, clock, timers, meter, logger, reserveBytes, onFull };
-    const directories = options.logDirectories.map((opened) => new BrokerDirectory(opened, diskSpace));
+    const stallTimeoutMs = server.number('log.dir.stall.timeout.ms');
+    const shared = { clock, timers, meter, logger, reserveBytes, stallTimeoutMs, onFull };
+    const directories = options.logDirectories.map((opened) => new BrokerDirectory(opened, shared));
     this.directories = new BrokerDirectories(directories, options.unopenedDirectories);
     const together = <T>(work: () => T): T => this.#deferFetchCompletion(work);
     this.#appendContext = this.#createAppendContext(together);
@@ -216,7 +217,14 @@ export class BrokerReplicas implements ReplicaManager {
   }
 
   start(): void {
-    for (const { diskSpace } of this.directories.all) diskSpace.start();
+    for (const directory of this.directories.all) {
+      directory.diskSpace.start();
+      directory.logs.queue.listen({
+        onOutOfSpace: (error) => directory.diskSpace.markFull(error),
+        onFailed: (error) => this.options.onDirectoryFailed(directory, error),
+        together: (work) => this.#deferFetchCompletion(work),
+      });
+    }
     this.#maintenance.start();
     this.#cleaner.start();
     this.throughput.start();
@@ -296,7 +304,7 @@ export class BrokerReplicas implements ReplicaManager {
    * open.
    */
   async stop(): Promise<void> {
-    for (const { diskSpace } of this.directories.all) diskSpace.close();
+    for (const directory of this.directories.all) directory.close();
     this.#maintenance.close();
     this.#assignment.close();
     this.throughput.close();

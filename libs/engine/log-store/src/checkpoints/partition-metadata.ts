@@ -1,5 +1,5 @@
 import { failure, isUuid, success, type Result, type Uuid, ZERO_UUID } from '@milena/model';
-import type { Disk, SyncOptions } from '@milena/platform';
+import type { Disk } from '@milena/platform';
 import { readTextFile, replaceFile, writeFile } from './small-file';
 
 /** Name of the file that stores the topic id in a partition directory (KIP-516). */
@@ -71,10 +71,10 @@ export class PartitionMetadata {
   }
 
   /** Makes partition.metadata durable, unless it already is. */
-  async save(sync?: SyncOptions): Promise<void> {
+  async save(): Promise<void> {
     if (!this.#isUnsynced || this.#topicId === undefined) return;
     const text = formatPartitionMetadata(this.#topicId);
-    await replaceFile(this.disk, this.#path, text, { writer: this.#topicId, ...sync });
+    await replaceFile(this.disk, this.#path, text, { writer: this.#topicId });
     this.#isUnsynced = false;
   }
 

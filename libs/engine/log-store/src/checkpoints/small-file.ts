@@ -1,4 +1,4 @@
-import type { Disk, SyncOptions } from '@milena/platform';
+import { DiskError, type Disk } from '@milena/platform';
 
 export function parentDirectory(path: string): string {
   const slash = path.lastIndexOf('/');
@@ -27,19 +27,23 @@ export async function replaceFile(
   disk: Disk,
   path: string,
   content: string | Uint8Array,
-  { writer = 'new', ...sync }: SyncOptions & { readonly writer?: string } = {},
+  { writer = 'new' }: { readonly writer?: string } = {},
 ): Promise<void> {
   const temporary = `${path}.${writer}.tmp`;
   const file = disk.open(temporary, { create: true });
   try {
     file.truncate(0);
     file.pwrite(typeof content === 'string' ? Buffer.from(content, 'utf8') : content, 0);
-    await file.fdatasync(sync);
+    await file.fdatasync();
+  } catch (error) {
+    // A queued write would otherwise wait for space that nothing needs any more.
+    if (error instanceof DiskError && error.isOutOfSpace) disk.removeFile(temporary);
+    throw error;
   } finally {
     file.close();
   }
   disk.rename(temporary, path);
-  await disk.fsyncDirectory(parentDirectory(path), sync);
+  await disk.fsyncDirectory(parentDirectory(path));
 }
 
 /** Overwrites a file without fsync. This is enough for files that are validated on read, for example by a CRC. */

@@ -1,5 +1,5 @@
 import { materializeBytes } from '@milena/bytes';
-import { limitOpenFiles, type Compressor, type Disk } from '@milena/platform';
+import { FilePool, limitOpenFiles, type Compressor, type Disk } from '@milena/platform';
 import { createMemoryDisk, memoryCompressor, type MemoryDisk } from '@milena/platform/testing';
 import { BATCH_HEADER_BYTES, batchesOf } from '@milena/record-batch';
 import { compact, recordsOf, TableWriter } from '../testing/keyed-log';
@@ -40,7 +40,7 @@ const offsetsOf = async (log: PartitionLog): Promise<readonly number[]> =>
 
 describe('a log during compaction', () => {
   it('lets a pending read finish even after two compactions', async () => {
-    const log = open(undefined, { config: SEGMENTS, disk: limitOpenFiles(createMemoryDisk(), 1) });
+    const log = open(undefined, { config: SEGMENTS, disk: limitOpenFiles(createMemoryDisk(), new FilePool(1)) });
     const writer = new TableWriter();
     await update(log, 20, 'a', writer);
     const ranges = [];
@@ -106,7 +106,10 @@ describe('a log during compaction', () => {
       const disk = createMemoryDisk({ onChange: (operation) => operation === 'synced' && onSynced() });
       const otherDisk = createMemoryDisk();
       // With a limit of one open file, files are constantly reopened under their original names.
-      const log = open(disk, { config: SEGMENTS, disk: limitOpenFiles(watchReads(disk, { during: () => turn() }), 1) });
+      const log = open(disk, {
+        config: SEGMENTS,
+        disk: limitOpenFiles(watchReads(disk, { during: () => turn() }), new FilePool(1)),
+      });
       const other = open(otherDisk, { config: SEGMENTS });
       for (const each of [log, other]) await update(each, 12, 'a', new TableWriter(), true);
       let left = pauses;

@@ -15,8 +15,9 @@ import {
 import {
   BackgroundTask,
   DiskError,
-  type Disk,
   type DiskLock,
+  type DiskPlatform,
+  type DiskQueue,
   type Logger,
   type Random,
   type TaskPlatform,
@@ -42,8 +43,7 @@ const REMOVE_AGAIN_MS = 1_000;
 const REMOVALS_BETWEEN_YIELDS = 100;
 
 /** The dependencies and settings of a log directory. */
-export interface LogDirectoryOptions extends TaskPlatform, Pick<PartitionLogOptions, 'reads'> {
-  readonly disk: Disk;
+export interface LogDirectoryOptions extends TaskPlatform, DiskPlatform, Pick<PartitionLogOptions, 'reads'> {
   readonly random: Random;
   readonly logger: Logger;
   readonly path: string;
@@ -61,6 +61,8 @@ export interface LogDirectoryOptions extends TaskPlatform, Pick<PartitionLogOpti
   readonly checkpointIntervalMs?: number;
   /** How long the renamed directory of a deleted partition remains, unless `delete` is given a delay. Default 60 s. */
   readonly deleteDelayMs?: number;
+  /** `log.dir.write.buffer.bytes`. Default 32 MiB. */
+  readonly writeBufferBytes?: number;
 }
 
 /** The partition, topic id and config of a log to open. */
@@ -73,6 +75,9 @@ export interface NewLog {
 /** The contents of a log directory as `openLogDirectory` loaded them. */
 export interface LoadedDirectory {
   readonly lock: DiskLock;
+  readonly queue: DiskQueue;
+  /** Whether the file system ignores the case of names, as those of macOS and Windows do by default. */
+  readonly ignoresCase: boolean;
   readonly checkpoints: DirectoryCheckpoints;
   readonly retired: RetiredDirectories;
   readonly logs: ReadonlyMap<string, PartitionLog>;
@@ -92,8 +97,6 @@ export interface LoadedDirectory {
 export class LogDirectory {
   readonly #logs: Map<string, PartitionLog>;
   readonly #strays: StrayDirectories;
-  /** Whether the file system ignores the case of names, as those of macOS and Windows do by default. */
-  readonly #ignoresCase: boolean;
   readonly #removals = new Map<string, Timer>();
   readonly #checkpointer: BackgroundTask;
   /** Requests a checkpoint at each interval, which the checkpoints in between do not postpone. */
@@ -114,7 +117,6 @@ export class LogDirectory {
   ) {
     this.#logs = new Map(loaded.logs);
     this.#strays = new StrayDirectories(options.disk, options.path);
-    this.#ignoresCase = options.disk.exists(`${options.path}/META.PROPERTIES`);
     for (const [name, offset] of loaded.highWatermarks) {
       const topicPartition = parseTopicPartition(name);
       if (topicPartition !== undefined) this.#highWatermarks.set(name, { topicPartition, offset });
@@ -131,6 +133,11 @@ export class LogDirectory {
 
   get path(): string {
     return this.options.path;
+  }
+
+  /** The changes that the writer thread has not executed yet. They all go through `options.disk`. */
+  get queue(): DiskQueue {
+    return this.loaded.queue;
   }
 
   /** Whether the last shutdown was clean. If not, the logs were recovered when the directory was opened. */
@@ -155,7 +162,7 @@ export class LogDirectory {
    * and the file system ignores that. The caller must not create the partition's log then.
    */
   collidingLog(topicPartition: TopicPartition): PartitionLog | undefined {
-    if (!this.#ignoresCase || this.get(topicPartition) !== undefined) return undefined;
+    if (!this.loaded.ignoresCase || this.get(topicPartition) !== undefined) return undefined;
     const name = topicPartitionName(topicPartition).toLowerCase();
     for (const [other, log] of this.#logs) if (other.length === name.length && other.toLowerCase() === name) return log;
     return undefined;
@@ -223,6 +230,7 @@ export class LogDirectory {
     const open = disk.exists(dir) ? openPartitionLog : newPartitionLog;
     return open({
       disk,
+      queue: this.queue,
       clock,
       logger,
       reads,
@@ -531,6 +539,7 @@ export class LogDirectory {
     } finally {
       await this.#lastCheckpoint.catch(() => undefined);
       await this.loaded.checkpoints.settled();
+      await this.queue.close();
       this.loaded.lock.release();
     }
   }

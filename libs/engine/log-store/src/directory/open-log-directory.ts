@@ -8,6 +8,7 @@ import {
   type Result,
   type TopicPartition,
 } from '@milena/model';
+import { openDiskQueue } from '@milena/platform';
 import { CLEAN_SHUTDOWN_FILE, takeCleanShutdown } from '../checkpoints/clean-shutdown-file';
 import { DirectoryCheckpoints, type CheckpointKind } from '../checkpoints/directory-checkpoints';
 import { MissingRecords } from '../checkpoints/missing-records';
@@ -20,6 +21,7 @@ import { RetiredDirectories } from './retired-directories';
 import type { PartitionLog } from '../partition-log';
 
 const LOCK_FILE = '.lock';
+const WRITE_BUFFER_BYTES = 32 * 1024 * 1024;
 
 /** The logs and leftover directories found in a log directory. */
 interface LoadedPartitions {
@@ -37,11 +39,10 @@ const FUTURE_DIRECTORY = /^(.+-\d+)\.[0-9a-f]{32}-future$/;
  * (KAFKA-16814). A partition that lost durable records gets a `missing-records` marker. Throws DiskError on I/O errors.
  */
 export async function openLogDirectory(given: LogDirectoryOptions): Promise<Result<LogDirectory>> {
-  const options = { reads: new DiskReads(), ...given };
-  const { disk, logger, path, verify } = options;
-  disk.makeDirectory(path);
-  await disk.fsyncDirectory(parentDirectory(path));
-  const lock = disk.lock(`${path}/${LOCK_FILE}`);
+  const { logger, path, verify, writeBufferBytes: bufferBytes = WRITE_BUFFER_BYTES } = given;
+  given.disk.makeDirectory(path);
+  await given.disk.fsyncDirectory(parentDirectory(path));
+  const lock = given.disk.lock(`${path}/${LOCK_FILE}`);
   if (lock === undefined) return failure('KAFKA_STORAGE_ERROR', `log directory ${path} is in use by another process`);
   try {
     const verified = verify?.(path) ?? success(undefined);
@@ -49,6 +50,8 @@ export async function openLogDirectory(given: LogDirectoryOptions): Promise<Resu
       lock.release();
       return verified;
     }
+    const { disk, queue } = openDiskQueue(given, { root: path, bufferBytes });
+    const options = { reads: new DiskReads(), ...given, disk };
     const shutdown = await takeCleanShutdown(disk, `${path}/${CLEAN_SHUTDOWN_FILE}`);
     const wasCleanShutdown = shutdown !== undefined;
     const checkpoints = new DirectoryCheckpoints(disk, path, logger);
@@ -57,7 +60,7 @@ export async function openLogDirectory(given: LogDirectoryOptions): Promise<Resu
       wasCleanShutdown ? checkpoints.read(kind) : retired.withoutStaleEntries(checkpoints.read(kind));
     const holder: { directory?: LogDirectory } = {};
     const onRecoveryPointLowered = (): void => holder.directory?.checkpointSoon();
-    const found = openPartitions(options, read, wasCleanShutdown, { onRecoveryPointLowered });
+    const found = openPartitions(options, read, wasCleanShutdown, { queue, onRecoveryPointLowered });
     const losses = [...found.logs.values()].filter((log) => log.recovery.lostDurableData);
     // A broker that lost records must not register as one that has them all.
     const isIntact = losses.length === 0 && [...found.logs.values()].every((log) => log.recovery.truncatedBytes === 0);
@@ -67,6 +70,8 @@ export async function openLogDirectory(given: LogDirectoryOptions): Promise<Resu
     const directory = new LogDirectory(options, {
       ...found,
       lock,
+      queue,
+      ignoresCase: given.disk.exists(`${path}/META.PROPERTIES`),
       checkpoints,
       retired,
       highWatermarks: read('replication'),
@@ -76,6 +81,7 @@ export async function openLogDirectory(given: LogDirectoryOptions): Promise<Resu
     holder.directory = directory;
     const strays = wasCleanShutdown ? [] : [...directory.logs()].filter((log) => isStray(directory, log));
     for (const stray of strays) await directory.isolateStray(stray.topicPartition);
+    queue.start();
     return success(directory);
   } catch (error) {
     lock.release();
@@ -122,7 +128,7 @@ function openPartitions(
   options: LogDirectoryOptions,
   read: DirectoryCheckpoints['read'],
   cleanShutdown: boolean,
-  events: Pick<PartitionLogOptions, 'onRecoveryPointLowered'>,
+  shared: Pick<PartitionLogOptions, 'queue' | 'onRecoveryPointLowered'>,
 ): LoadedPartitions {
   const { disk, clock, logger, path, config } = options;
   const recoveryPoints = read('recovery-point');
@@ -153,7 +159,7 @@ function openPartitions(
       firstDirtyOffset: firstDirty.get(name) ?? ZERO_OFFSET,
       cleanShutdown,
       isCheckpointed: true,
-      ...events,
+      ...shared,
       recoveryRules: undefined,
     });
     found.logs.set(topicPartitionName(topicPartition), log);

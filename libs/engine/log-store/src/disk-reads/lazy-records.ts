@@ -43,8 +43,12 @@ export class LazyRecords implements LazyBytes {
   }
 
   availableBytes(position: number): number {
-    const isInTail = this.#start.position + position >= (this.view.segment.tail.start?.position ?? Infinity);
-    if (isInTail && this.log.options.clock.monotonicMs() < this.#recentUntilMs) return this.length - position;
+    const { tail, file, generation } = this.view.segment;
+    const at = this.#start.position + position;
+    const isInTail =
+      at >= (tail.start?.position ?? Infinity) && this.log.options.clock.monotonicMs() < this.#recentUntilMs;
+    // The file of a stale segment may be closed. `read` reports that.
+    if (isInTail && (generation !== this.#generation || at >= file.cachedFrom())) return this.length - position;
     return Math.min(this.#loadedBytesFrom(position), this.length - position);
   }
 

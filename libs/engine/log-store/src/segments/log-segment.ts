@@ -1,6 +1,6 @@
 import { crc32c, MalformedInput } from '@milena/bytes';
 import { invariant, LruCache, NO_TIMESTAMP, type Offset, type TimestampMs } from '@milena/model';
-import type { Disk, DiskFile, SyncOptions } from '@milena/platform';
+import type { Disk, DiskFile } from '@milena/platform';
 import type { BatchHeader } from '@milena/record-batch';
 import { scanHeaders, type ScannedBatch } from './batch-scan';
 import type { CorruptRange } from '../integrity/corrupt-range';
@@ -444,9 +444,9 @@ export class LogSegment {
    * Fsyncs the log file and, with `indexes`, the index files, which is needed only for a segment that recovery will not
    * scan. Does nothing for a removed segment.
    */
-  sync(indexes: boolean, options?: SyncOptions): Promise<void> {
+  sync(indexes: boolean): Promise<void> {
     if (this.#isRemoved) return Promise.resolve();
-    const syncs = [this.#file.fdatasync(options)];
+    const syncs = [this.#file.fdatasync()];
     if (indexes) syncs.push(...this.#indexFiles().map((file) => file.sync()));
     const all = Promise.all(syncs).then(() => undefined);
     this.#pendingSync = all.catch(() => undefined);

@@ -1,6 +1,7 @@
 import type { Clock } from '../clock';
 import { DiskError, type Disk, type DiskFile, type DiskLock, type DiskSpace, type OpenOptions } from '../disk';
 import type { Timers } from '../timers';
+import type { FileStatus } from '../write-behind/disk-writer';
 import { DiskFaults, type DiskFault, type DiskOperation } from './disk-faults';
 import { MemoryFile } from './memory-file';
 import { MemoryDirectory, type CrashMode, type MemoryEntry } from './memory-directory';
@@ -122,9 +123,25 @@ export class MemoryDisk implements Disk {
     this.#file(path, 'overwrite').overwrite(position, bytes);
   }
 
-  /** Simulates a hung disk: syncs and asynchronous reads that start from now on do not complete before `unstall`. */
+  /** Simulates a hung disk: syncs, asynchronous reads and queued changes that start from now on wait for `unstall`. */
   stall(): void {
     this.#stalled ??= [];
+  }
+
+  get isStalled(): boolean {
+    return this.#stalled !== undefined;
+  }
+
+  /** Calls `run` when the current stall ends. */
+  afterStall(run: () => void): void {
+    this.#stalled?.push(run);
+  }
+
+  /** Returns what `DiskWriter.stat` does. */
+  stat(path: string): FileStatus {
+    if (this.isDirectory(path)) return { isDirectory: true, size: 0, modifiedMs: 0 };
+    const { size, modifiedMs } = this.#file(path, 'stat');
+    return { isDirectory: false, size, modifiedMs };
   }
 
   /** Ends a `stall`. The waiting calls complete after their normal latency. */
@@ -139,6 +156,7 @@ export class MemoryDisk implements Disk {
     const existing = this.#find(path);
     if (existing instanceof MemoryDirectory) throw new DiskError('EISDIR', path, 'open');
     if (existing === undefined && options.create !== true) throw new DiskError('ENOENT', path, 'open');
+    if (existing !== undefined && options.exclusive === true) throw new DiskError('EEXIST', path, 'open');
     if (existing?.isReadOnly === true && options.readOnly !== true) throw new DiskError('EACCES', path, 'open');
     return this.#handle(path, existing ?? this.#create(path), options.readOnly === true);
   }
@@ -275,6 +293,7 @@ export class MemoryDisk implements Disk {
         check('size');
         return file.size;
       },
+      cachedFrom: () => 0,
       pread,
       read: async (target, position) => {
         const bytes = pread(target, position);

@@ -3,6 +3,7 @@ export { createPausableTimers, type PausableTimers } from './pausable-timers';
 export { createProcessTime, type ProcessTime } from './process-time';
 export { createSeededRandom, type SeededRandom } from '../memory/seeded-random';
 export { createMemoryDisk, type MemoryDisk } from '../memory/memory-disk';
+export { createMemoryDiskWriter } from './memory-disk-writer';
 export type { CrashMode } from '../memory/memory-directory';
 export type { DiskFault } from '../memory/disk-faults';
 export { createMemoryStateStores, type MemoryStateStores } from '../memory/memory-state-stores';

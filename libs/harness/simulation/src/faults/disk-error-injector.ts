@@ -48,8 +48,8 @@ export class DiskErrorInjector {
   seenByProcess(disk: Disk): Disk {
     return withFiles(disk, (file) => ({
       ...file,
-      fdatasync: (options) =>
-        file.fdatasync(options).catch((error: unknown) => {
+      fdatasync: () =>
+        file.fdatasync().catch((error: unknown) => {
           // Only from the next event on: another sync may be in flight.
           this.world.time.timers.after(0, () => (this.#reportedPath = this.#failedPath));
           throw error;

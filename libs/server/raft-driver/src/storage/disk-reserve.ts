@@ -110,7 +110,7 @@ export class DiskReserve {
       removeDirectory: (path) => disk.removeDirectory(path),
       lock: (path) => disk.lock(path),
       lockHolder: (path) => disk.lockHolder(path),
-      fsyncDirectory: (dir, options) => disk.fsyncDirectory(dir, options),
+      fsyncDirectory: (dir) => disk.fsyncDirectory(dir),
     };
   }
 
@@ -118,11 +118,12 @@ export class DiskReserve {
     return {
       path: file.path,
       size: () => file.size(),
+      cachedFrom: () => file.cachedFrom(),
       pread: (target, position) => file.pread(target, position),
       read: (target, position) => file.read(target, position),
       pwrite: (source, position) => this.#withFreeSpace(() => file.pwrite(source, position)),
       truncate: (size) => this.#withFreeSpace(() => file.truncate(size)),
-      fdatasync: (options) => file.fdatasync(options),
+      fdatasync: () => file.fdatasync(),
       close: () => file.close(),
     };
   }

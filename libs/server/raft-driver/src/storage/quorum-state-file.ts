@@ -115,12 +115,12 @@ export function readQuorumState(disk: Disk, dir: string): QuorumState | undefine
   }
 }
 
-/** Replaces quorum-state; resolves when it is durable. The sync is urgent, because an election waits for it. */
+/** Replaces quorum-state; resolves when it is durable. */
 export function writeQuorumState(
   disk: Disk,
   dir: string,
   state: QuorumState,
   format: QuorumStateFormat,
 ): Promise<void> {
-  return replaceFile(disk, `${dir}/${QUORUM_STATE_FILE}`, encodeQuorumState(state, format), { urgent: true });
+  return replaceFile(disk, `${dir}/${QUORUM_STATE_FILE}`, encodeQuorumState(state, format));
 }

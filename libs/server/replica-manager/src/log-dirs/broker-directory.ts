@@ -1,6 +1,7 @@
 import type { Uuid } from '@milena/model';
 import type { LogDirectory } from '@milena/log-store';
 import { DiskSpaceMonitor, type DiskSpaceMonitorOptions } from './disk-space-monitor';
+import { WriteAdmission } from './write-admission';
 
 /** A `log.dirs` entry that was opened successfully. */
 export interface OpenedDirectory {
@@ -11,17 +12,29 @@ export interface OpenedDirectory {
   readonly isNew?: boolean;
 }
 
+/** The settings that all log directories of a broker share. */
+export interface BrokerDirectoryOptions extends Omit<DiskSpaceMonitorOptions, 'disk' | 'path'> {
+  /** `log.dir.stall.timeout.ms`. */
+  readonly stallTimeoutMs: number;
+}
+
 /** One log directory of a running broker: its logs, its free disk space, and whether it is online. */
 export class BrokerDirectory {
   readonly id: Uuid;
   readonly logs: LogDirectory;
   readonly diskSpace: DiskSpaceMonitor;
+  readonly writes: WriteAdmission;
   #failure: Error | undefined;
 
-  constructor({ id, logs }: OpenedDirectory, diskSpace: Omit<DiskSpaceMonitorOptions, 'path'>) {
+  constructor({ id, logs }: OpenedDirectory, options: BrokerDirectoryOptions) {
     this.id = id;
     this.logs = logs;
-    this.diskSpace = new DiskSpaceMonitor({ ...diskSpace, path: logs.path });
+    this.diskSpace = new DiskSpaceMonitor({ ...options, disk: logs.options.disk, path: logs.path });
+    this.writes = new WriteAdmission({
+      queue: logs.queue,
+      timers: options.timers,
+      stallTimeoutMs: options.stallTimeoutMs,
+    });
   }
 
   get path(): string {
@@ -38,6 +51,12 @@ export class BrokerDirectory {
    */
   fail(error: Error): void {
     this.#failure = error;
+    this.close();
+  }
+
+  /** Stops the timers. The logs stay open. */
+  close(): void {
     this.diskSpace.close();
+    this.writes.close();
   }
 }

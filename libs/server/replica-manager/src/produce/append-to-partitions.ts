@@ -4,6 +4,7 @@ import { addOffset, errorInfo, failure, type ErrorName } from '@milena/model';
 import type { Tracer } from '@milena/platform';
 import type { BatchResult, BatchView, RejectedBatch } from '@milena/record-batch';
 import type { LeaderState } from '@milena/replication';
+import { WRITES_OVERDUE } from '../log-dirs/write-admission';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
 import { spanOfAppend, spanOfWait } from './append-spans';
@@ -69,11 +70,25 @@ export function appendToPartitions(
     if (lookedUp === undefined) context.together(appendAndRespond);
     else void lookedUp.then(() => context.together(appendAndRespond));
   };
-  const validateAndAppend = (): void =>
-    context.order.run(entries, prepareEntries(context, appends, request), checkSchemasAndAppend);
+  const validateAndAppend = (): void => {
+    const waits = admitWrites(appends);
+    const prepared = prepareEntries(context, appends, request);
+    context.order.run(entries, waits === undefined ? prepared : Promise.all([prepared, waits]), checkSchemasAndAppend);
+  };
   const verified = transaction && admitTransaction(appends, transaction, context.verifyWithCoordinator);
   if (verified === undefined) validateAndAppend();
   else void verified.then(validateAndAppend);
+}
+
+/** Returns a promise while the write buffer of an entry's log directory is full. */
+function admitWrites(appends: readonly PendingAppend[]): Promise<unknown> | undefined {
+  let waits: Promise<void>[] | undefined;
+  for (const { lookup, entry } of appends) {
+    const isLed = lookup.found && lookup.partition.leaderState !== undefined;
+    const admitted = isLed ? lookup.partition.directory.writes.admit(entry.batches.length) : undefined;
+    if (admitted !== undefined) (waits ??= []).push(admitted);
+  }
+  return waits && Promise.all(waits);
 }
 
 /** Appends the entry at `index` of a request, and adds to `waits` if it is not acknowledged yet. */
@@ -126,6 +141,7 @@ function unavailability(
     const message = 'Too many produce requests are waiting for acknowledgements on this broker. Retry later.';
     return failure('NOT_ENOUGH_REPLICAS', message);
   }
+  if (partition.directory.writes.rejectsProducers) return WRITES_OVERDUE;
   if (partition.directory.diskSpace.admitProduced(bytes)) return undefined;
   return failure('KAFKA_STORAGE_ERROR', 'The disk of the log directory is full.');
 }

@@ -7,6 +7,12 @@ class FakeLog {
   recoveryPoint: Offset = offset(0);
   readonly failure = undefined;
   #syncs: ((error?: Error) => void)[] = [];
+  /** The offset from which the appends are still queued. */
+  unwrittenFrom: Offset | undefined;
+
+  get writtenOffset(): Offset {
+    return this.unwrittenFrom ?? this.logEndOffset;
+  }
 
   get syncs(): number {
     return this.#syncs.length;

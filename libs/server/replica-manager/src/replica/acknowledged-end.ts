@@ -3,11 +3,11 @@ import { maxOffset, minOffset, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
 
 /** The parts of a log that `AcknowledgedEnd` uses. */
-export type SyncedLog = Pick<PartitionLog, 'logEndOffset' | 'recoveryPoint' | 'flush' | 'failure'>;
+export type SyncedLog = Pick<PartitionLog, 'logEndOffset' | 'writtenOffset' | 'recoveryPoint' | 'flush' | 'failure'>;
 
 /**
- * Tracks the offset up to which this replica may acknowledge its own log: the log end offset, unless `flush.messages`
- * requires an fsync first. Once that many records are unsynced, the offset waits for an fsync; with `flush.messages=1`
+ * Tracks the offset up to which this replica may acknowledge its own log: the offset that the kernel has, unless
+ * `flush.messages` requires an fsync first. Once that many records are unsynced, the offset waits for an fsync; with `flush.messages=1`
  * it never passes the synced offset. Concurrent appends share one fsync (group commit).
  */
 export class AcknowledgedEnd {
@@ -18,18 +18,20 @@ export class AcknowledgedEnd {
   /** Whether the fsync in progress is the first since a truncation. */
   #syncsTruncation = false;
   #closed = false;
+  /** Ends the waits of `settled` for the writer thread. */
+  #writing: { readonly ended: Promise<void>; readonly end: () => void } | undefined;
 
   constructor(
     private readonly log: SyncedLog,
     private flushMessages: number,
-    /** Called when the offset has advanced after an fsync. */
+    /** Called when the offset has advanced after a write or an fsync. */
     private readonly onMoved: () => void,
     /** Called when an fsync fails. The log must no longer be trusted. */
     private readonly onFailed: (error: unknown) => void,
     /** Called when the disk is full. Resolves when the fsync may be retried. */
     private readonly waitForFreeSpace: (error: DiskError) => Promise<void>,
   ) {
-    this.#offset = this.#isSyncDue() ? minOffset(log.recoveryPoint, log.logEndOffset) : log.logEndOffset;
+    this.#offset = this.#isSyncDue() ? minOffset(log.recoveryPoint, log.writtenOffset) : log.writtenOffset;
   }
 
   get offset(): Offset {
@@ -45,10 +47,18 @@ export class AcknowledgedEnd {
     this.flushMessages = flushMessages;
   }
 
-  /** Call after an append. Advances the offset at once, or starts an fsync if one is required. */
+  /** Call after an append. Advances the offset over what is written, or starts an fsync if one is required. */
   appended(): void {
-    if (!this.#isSyncDue()) this.#offset = this.log.logEndOffset;
+    if (!this.#isSyncDue()) this.#offset = this.log.writtenOffset;
     else this.#syncing ??= this.#sync();
+  }
+
+  /** Call when the writer thread has advanced the written offset of the log. */
+  written(): void {
+    if (this.#closed) return;
+    this.appended();
+    if (this.log.writtenOffset === this.log.logEndOffset) this.#endWriting();
+    this.onMoved();
   }
 
   /**
@@ -61,14 +71,29 @@ export class AcknowledgedEnd {
     this.#syncing ??= this.#sync();
   }
 
-  /** Returns a promise that resolves when the required fsyncs have finished, or undefined if none is in progress. */
+  /**
+   * Returns undefined if the entire log may be acknowledged. Otherwise it returns a promise for the next step towards that,
+   * after which the caller must call it again.
+   */
   settled(): Promise<void> | undefined {
-    return this.#syncing;
+    if (this.#syncing !== undefined || this.log.writtenOffset === this.log.logEndOffset) return this.#syncing;
+    if (this.#writing === undefined) {
+      let end = (): void => undefined;
+      const ended = new Promise<void>((resolve) => (end = resolve));
+      this.#writing = { ended, end };
+    }
+    return this.#writing.ended;
   }
 
   /** Stops calling the callbacks. */
   close(): void {
     this.#closed = true;
+    this.#endWriting();
+  }
+
+  #endWriting(): void {
+    this.#writing?.end();
+    this.#writing = undefined;
   }
 
   #isSyncDue(): boolean {
@@ -96,8 +121,8 @@ export class AcknowledgedEnd {
         this.#syncsTruncation = false;
         if (this.#closed) return;
         this.#offset = this.#isSyncDue()
-          ? maxOffset(this.#offset, minOffset(reached, this.log.logEndOffset))
-          : this.log.logEndOffset;
+          ? maxOffset(this.#offset, minOffset(reached, this.log.writtenOffset))
+          : this.log.writtenOffset;
         this.onMoved();
       } while (!this.#closed && (this.#isTruncated || this.#isSyncDue()));
     } catch (error) {

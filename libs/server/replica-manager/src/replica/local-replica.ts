@@ -20,7 +20,7 @@ import { UnreadableBytes } from './unreadable-bytes';
 
 /** Callbacks from a replica to the partition that owns it. */
 interface ReplicaEvents extends PartitionEvents {
-  /** An fsync has advanced the offset up to which the replica may acknowledge its log. */
+  /** A write or an fsync has advanced the offset up to which the replica may acknowledge its log. */
   onSynced(): void;
   /** A write or an fsync has failed, perhaps only because the disk is full. */
   onDiskError(error: unknown): void;
@@ -114,7 +114,7 @@ export class LocalReplica {
     log.onCorruption = ({ offset }) => events.onCorruption(offset);
     // No request sees the failure of a background fsync. The log operation that may be in progress must end first.
     log.onFailed = (error) => void Promise.resolve().then(() => log === this.#log && events.onDiskError(error));
-    return new AcknowledgedEnd(
+    const acknowledged = new AcknowledgedEnd(
       log,
       this.settings.flushMessages,
       () => events.onSynced(),
@@ -124,6 +124,8 @@ export class LocalReplica {
         return diskSpace.afterNextCheck();
       },
     );
+    log.onWritten = () => acknowledged.written();
+    return acknowledged;
   }
 
   /** Runs a log operation, handles a disk failure, and returns it to the caller as KAFKA_STORAGE_ERROR. */

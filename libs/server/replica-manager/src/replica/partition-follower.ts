@@ -117,9 +117,7 @@ export class PartitionFollower {
     });
   }
 
-  /**
-   * Returns a promise that resolves when this replica may acknowledge its entire log, or undefined if it already may.
-   */
+  /** Returns undefined if this replica may acknowledge its entire log, and otherwise a promise for when to check again. */
   acknowledgeable(): Promise<void> | undefined {
     return this.replica.acknowledged.settled();
   }

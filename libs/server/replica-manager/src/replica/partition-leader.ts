@@ -10,6 +10,7 @@ import {
   type IsrDecision,
   type IsrProposal,
 } from '@milena/replication';
+import { WRITES_OVERDUE } from '../log-dirs/write-admission';
 import { AckQueue } from './ack-queue';
 import type { LocalReplica } from './local-replica';
 
@@ -74,6 +75,7 @@ export class PartitionLeader {
     const { replica } = this;
     const { log, leader, newProducers, options } = replica;
     if (replica.settings.isReadOnlyMirror) return readOnlyMirrorError(options.topicPartition.topic);
+    if (replica.directory.writes.isOverfull) return WRITES_OVERDUE;
     const before = log.logEndOffset;
     const isLeader = replica.leaderState?.leaderEpoch === leader.leaderEpoch;
     invariant(isLeader, 'only the leader of the latest leader epoch may assign offsets', options.topicPartition);
@@ -114,6 +116,7 @@ export class PartitionLeader {
   appendMirrored(batches: Buffer): Result<LogAppend> {
     const { replica } = this;
     const { log, highWatermark } = replica;
+    if (replica.directory.writes.isOverfull) return WRITES_OVERDUE;
     const appended = replica.onLog(() => log.appendAsFollower(batches));
     if (appended.ok) this.#appended(batches.length);
     // An empty log restarts below a batch that contains its log start offset, and may then fail to write that batch.
@@ -227,7 +230,7 @@ export class PartitionLeader {
     return retry;
   }
 
-  /** Acknowledges what an append or an fsync has completed. Does nothing unless this broker is the leader. */
+  /** Acknowledges what a write or an fsync has completed. Does nothing unless this broker is the leader. */
   acknowledgedEndMoved(): void {
     const state = this.replica.leaderState;
     if (state === undefined) return;

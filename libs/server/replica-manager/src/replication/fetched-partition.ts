@@ -62,8 +62,13 @@ export class FetchedPartition {
     return Math.max(0, this.#leaderHighWatermark - this.partition.log.logEndOffset);
   }
 
-  /** Builds this partition's entry for request number `request`; undefined while it backs off or is throttled. */
+  /** Builds this partition's entry for request number `request`; undefined while it backs off, is throttled or waits for its disk. */
   buildRequest(request: number, nowMs: number): ReplicaFetchPartition | undefined {
+    // The fetch offset is an acknowledgement.
+    if (this.partition.asFollower.acknowledgeable() !== undefined) {
+      this.#readyAtMs = Infinity;
+      return undefined;
+    }
     if (this.partition.tiering.delaysFetch(nowMs)) this.#backoffEndMs = nowMs + RESTART_RECHECK_MS;
     const isBackingOff = this.#backoffEndMs > nowMs;
     const maxBytes = isBackingOff ? undefined : this.#allowedBytes();

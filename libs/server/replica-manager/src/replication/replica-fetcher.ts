@@ -15,12 +15,15 @@ import {
   type Tracer,
 } from '@milena/platform';
 import type { ReplicaFetchResponse } from '@milena/replication';
+import type { BrokerDirectory } from '../log-dirs/broker-directory';
 import type { ReplicationThrottles } from '../throttle/replication-throttles';
 import { FollowerFetchSpans } from './follower-fetch-spans';
 import type { FetchedPartition } from './fetched-partition';
 import { FetchedPartitions } from './fetched-partitions';
 
 const FIRST_BACKOFF_MS = 10;
+/** How long the next fetch waits for the disks of its partitions. It then leaves out those that are not ready. */
+const DISK_WAIT_MS = 20;
 /** Time beyond the fetch's maximum wait after which a missing response means that the connection is dead. */
 const RESPONSE_GRACE_MS = 10_000;
 
@@ -60,7 +63,7 @@ export interface ReplicaFetcherOptions {
 
 /**
  * Replicates all partitions from one leader broker over one long-lived stream, one request at a time. Fetch offsets are
- * acknowledgements, so the next request is sent only after the previous response is appended and, if `flush.messages`
+ * acknowledgements, so a partition is fetched again only after its records are written and, if `flush.messages`
  * requires it, fsynced. Adding a partition sends a second request at once, which ends the long poll of the first.
  */
 export class ReplicaFetcher {
@@ -72,7 +75,10 @@ export class ReplicaFetcher {
   #requests = 0;
   /** Numbers of the requests in flight. */
   #sent: number[] = [];
-  #isSyncing = false;
+  /** Set while the next fetch waits for the disks. */
+  #diskWait: Timer | undefined;
+  /** The writes and fsyncs for which a fetch is waiting, or has waited in vain. */
+  readonly #awaited = new WeakSet<Promise<void>>();
   #isClosed = false;
   #failures = 0;
   #pause: Timer | undefined;
@@ -105,6 +111,7 @@ export class ReplicaFetcher {
   close(): void {
     this.#isClosed = true;
     this.#pause?.cancel();
+    this.#diskWait?.cancel();
     this.#responseTimer.close();
     this.#stream?.cancel();
     this.#channel.close();
@@ -117,14 +124,8 @@ export class ReplicaFetcher {
 
   /** Sends a request unless more than `inFlightMax` requests are already in flight. */
   #fetch(inFlightMax: 0 | 1): void {
-    if (this.#isClosed || this.#isSyncing || this.#sent.length > inFlightMax) return;
-    const syncs = this.partitions.due
-      .map(({ partition }) => partition.asFollower.acknowledgeable())
-      .filter((sync) => sync !== undefined);
-    if (syncs.length > 0) {
-      void this.#fetchAfter(syncs);
-      return;
-    }
+    if (this.#isClosed || this.#diskWait !== undefined || this.#sent.length > inFlightMax) return;
+    if (this.#waitForDisks()) return;
     this.#pause?.cancel();
     this.#pause = undefined;
     const { limits, clusterId, nodeId, brokerEpoch, clock } = this.options;
@@ -156,9 +157,8 @@ export class ReplicaFetcher {
    * Schedules a fetch for when the first failed or throttled partition is due, even if a long poll is then in flight.
    */
   #fetchAgainFor(delayed: readonly FetchedPartition[]): void {
-    if (delayed.length === 0) return;
     const readyAtMs = delayed.reduce((first, each) => Math.min(first, each.readyAtMs), Infinity);
-    this.#pauseFor(readyAtMs - this.options.clock.monotonicMs(), 1);
+    if (readyAtMs < Infinity) this.#pauseFor(readyAtMs - this.options.clock.monotonicMs(), 1);
   }
 
   #pauseFor(ms: number, inFlightMax: 0 | 1): void {
@@ -232,10 +232,35 @@ export class ReplicaFetcher {
     this.#fetch(0);
   }
 
-  async #fetchAfter(syncs: readonly Promise<void>[]): Promise<void> {
-    this.#isSyncing = true;
-    await Promise.all(syncs);
-    this.#isSyncing = false;
-    this.#fetch(1);
+  /**
+   * Delays the next fetch until the due partitions are written, so that one request acknowledges them all. Returns false if
+   * there is nothing new to wait for. A stalled disk must not hold back the partitions of the others, so the wait is short,
+   * and each log directory that misses it gets a fetch of its own.
+   */
+  #waitForDisks(): boolean {
+    const byDirectory = new Map<BrokerDirectory, Promise<void>[]>();
+    for (const { partition } of this.partitions.due) {
+      const write = partition.asFollower.acknowledgeable();
+      if (write === undefined || this.#awaited.has(write)) continue;
+      this.#awaited.add(write);
+      const writes = byDirectory.get(partition.directory) ?? [];
+      writes.push(write);
+      byDirectory.set(partition.directory, writes);
+    }
+    let left = byDirectory.size;
+    if (left === 0) return false;
+    const fetch = (): void => {
+      wait.cancel();
+      if (this.#diskWait === wait) this.#diskWait = undefined;
+      this.#fetch(1);
+    };
+    const wait = (this.#diskWait = this.options.timers.after(DISK_WAIT_MS, fetch));
+    for (const writes of byDirectory.values()) {
+      void Promise.all(writes).then(() => {
+        left -= 1;
+        if (left === 0 || this.#diskWait !== wait) fetch();
+      });
+    }
+    return true;
   }
 }

@@ -1,0 +1,42 @@
+import { minOffset, type Offset } from '@milena/model';
+import type { DiskError, DiskQueue } from '@milena/platform';
+
+/** The appends of one log that are still in the queue of its log directory. */
+export class UnwrittenAppends {
+  /** Called when the kernel has got some of the appends. */
+  onWritten: () => void = () => undefined;
+  /** The log end offset before each append, and the sequence number of the append's last change. Oldest first. */
+  #appends: { from: Offset; readonly sequence: number }[] = [];
+
+  constructor(
+    private readonly queue: DiskQueue,
+    /** Called if the queue fails before it has written an append. */
+    private readonly onFailed: (error: DiskError) => void,
+  ) {}
+
+  /** The offset from which the log is not written yet; undefined if all of it is. */
+  get firstOffset(): Offset | undefined {
+    return this.#appends[0]?.from;
+  }
+
+  /** Call when all changes of an append at the log end offset `from` are queued. */
+  appended(from: Offset): void {
+    const { queued: sequence, written } = this.queue;
+    if (sequence === written || sequence === this.#appends.at(-1)?.sequence) return;
+    if (this.#appends.push({ from, sequence }) === 1) this.queue.afterWritten(sequence, this.#advance);
+  }
+
+  /** Call when the log was truncated to `end`. */
+  truncated(end: Offset): void {
+    for (const append of this.#appends) append.from = minOffset(append.from, end);
+  }
+
+  readonly #advance = (): void => {
+    const { written, failure } = this.queue;
+    this.#appends = this.#appends.filter(({ sequence }) => sequence > written);
+    const [next] = this.#appends;
+    if (next !== undefined && failure !== undefined) return this.onFailed(failure);
+    if (next !== undefined) this.queue.afterWritten(next.sequence, this.#advance);
+    this.onWritten();
+  };
+}

@@ -1,0 +1,106 @@
+import type { Disk, DiskError } from '../disk';
+
+/**
+ * The changes of one directory tree that its `Disk` has accepted and the kernel does not have yet (decision 96).
+ *
+ * A writer thread executes them in order. A change that runs out of space is set aside and retried, while the deletions
+ * that free space go on. Any other error is final: the queue drops its changes, and later ones throw `failure`.
+ */
+export interface DiskQueue {
+  /** The sequence number of the last change that was queued; 0 before the first. */
+  readonly queued: number;
+  /** The kernel has every change up to this sequence number, so that `kill -9` cannot lose it. */
+  readonly written: number;
+  /** The bytes of the writes that are not executed yet. */
+  readonly queuedBytes: number;
+  /** The `queuedBytes` from which writers must wait. The queue itself accepts every write. */
+  readonly bytesMax: number;
+  /** For how many milliseconds the oldest change has waited; 0 if there is none. */
+  readonly waitedMs: number;
+  /** How often the event loop has waited for the disk since `start`, because `pread` found its bytes nowhere in memory. */
+  readonly blockingReads: number;
+  readonly failure: DiskError | undefined;
+  /** Ends the startup, during which every change is executed at once, and throws its own error. */
+  start(): void;
+  listen(listener: DiskQueueListener): void;
+  /** Calls `run` once `written` has reached `sequence`, or the queue has failed or closed. Never calls it synchronously. */
+  afterWritten(sequence: number, run: () => void): void;
+  /**
+   * Resolves when the changes that are queued now have been executed, or cannot be because the disk is full or has
+   * failed. Returns undefined if there are none. Background work awaits it between its writes, which bounds the queue.
+   */
+  drained(): Promise<void> | undefined;
+  /** Returns the result of `work`, or undefined if one of its `pread` calls would have to wait for the disk. */
+  ifCached<T>(work: () => T): T | undefined;
+  /**
+   * Runs `work`, whose `pread` calls then do not block. A call that misses the cache aborts `work`, which runs again once
+   * a thread has read the bytes. `work` must therefore be repeatable or resumable up to its first change of the disk; after
+   * that change, a miss blocks. Returns a promise only after a miss. It rejects like `work`, or with DiskError.
+   */
+  withoutBlocking<T>(work: () => T): T | Promise<T>;
+  /** Lists a directory as it is on disk, with what other processes have changed since the startup. Rejects with DiskError. */
+  listOnDisk(dir: string): Promise<readonly string[]>;
+  /** Executes the queued changes, drops those for which the disk has no space, and ends the writer thread. */
+  close(): Promise<void>;
+}
+
+/** The callbacks of a `DiskQueue`. They never run inside a call of its disk. */
+export interface DiskQueueListener {
+  /** A change has run out of space. Also called for each retry that fails. */
+  onOutOfSpace(error: DiskError): void;
+  /** `failure` was set. */
+  onFailed(error: DiskError): void;
+  /** Runs the `afterWritten` callbacks that one batch of changes has made due. */
+  together(work: () => void): void;
+}
+
+/** A directory tree whose changes go through a queue. */
+export interface QueuedDisk {
+  /**
+   * The only way in which this process may change the tree. Its queries reflect the queued changes at once, but nothing
+   * that another process changes later. `fdatasync` and `fsyncDirectory` cover the queued changes, and reject with an error
+   * that `isOutOfSpace` while one of those is set aside.
+   */
+  readonly disk: Disk;
+  readonly queue: DiskQueue;
+}
+
+export interface DiskQueueOptions {
+  /** An existing directory that the caller has locked. Only its files and those of its subdirectories may be used. */
+  readonly root: string;
+  /** The memory for queued writes, which afterwards serves as the cache of the newest bytes. */
+  readonly bufferBytes: number;
+}
+
+/** The queue of a disk that executes every change at once, on the event loop. */
+export function inlineQueue(disk: Disk): DiskQueue {
+  return {
+    queued: 0,
+    written: 0,
+    queuedBytes: 0,
+    bytesMax: Infinity,
+    waitedMs: 0,
+    blockingReads: 0,
+    failure: undefined,
+    start() {},
+    listen() {},
+    afterWritten: (_sequence, run) => void Promise.resolve().then(run),
+    drained: () => undefined,
+    ifCached: (work) => work(),
+    withoutBlocking: (work) => work(),
+    listOnDisk: async (dir) => disk.list(await Promise.resolve(dir)),
+    close: () => Promise.resolve(),
+  };
+}
+
+/** The parts of a `Platform` that `openDiskQueue` uses. */
+export interface DiskPlatform {
+  readonly disk: Disk;
+  /** Starts a writer thread for a directory tree. Throws DiskError. Undefined in a process that writes on its event loop. */
+  readonly writeBehind?: ((options: DiskQueueOptions) => QueuedDisk) | undefined;
+}
+
+/** Returns the disk through which the owner of a directory tree uses it. Throws DiskError. */
+export function openDiskQueue({ disk, writeBehind }: DiskPlatform, options: DiskQueueOptions): QueuedDisk {
+  return writeBehind?.(options) ?? { disk, queue: inlineQueue(disk) };
+}

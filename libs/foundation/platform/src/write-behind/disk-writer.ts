@@ -1,0 +1,95 @@
+import { DiskError, type Disk, type DiskFile, type DiskSpace, type OpenOptions } from '../disk';
+
+/** Where the writer stores a file that it has opened, for later changes and for the reads and syncs of the event loop. */
+export interface FileSlot {
+  readonly path: string;
+  file: DiskFile | undefined;
+}
+
+/** One call of a `Disk` or a `DiskFile` that a writer executes. Its kind is the name of the method. */
+export type DiskChange =
+  | { readonly kind: 'open'; readonly slot: FileSlot; readonly path: string; readonly options: OpenOptions }
+  | DiskWrite
+  | { readonly kind: 'truncate'; readonly slot: FileSlot; readonly size: number }
+  | { readonly kind: 'close'; readonly slot: FileSlot }
+  | { readonly kind: 'rename'; readonly path: string; readonly to: string }
+  | { readonly kind: 'setModifiedMs'; readonly path: string; readonly wallMs: number }
+  | { readonly kind: 'makeDirectory' | 'makeReadOnly' | 'removeFile' | 'removeDirectory'; readonly path: string };
+
+/** Writes `length` bytes from `start` in `buffer`, which `DiskWriter.allocate` has returned, at the file's `position`. */
+export interface DiskWrite {
+  readonly kind: 'pwrite';
+  readonly slot: FileSlot;
+  readonly buffer: Buffer;
+  readonly start: number;
+  length: number;
+  readonly position: number;
+}
+
+/** How far a writer has come with a batch of changes. */
+export interface BatchOutcome {
+  /** The number of leading changes that have succeeded. */
+  readonly count: number;
+  /** The error of the next change. The writer has not attempted the ones after it. */
+  readonly error: DiskError | undefined;
+}
+
+/** What `DiskWriter.stat` returns. `size` is in bytes, and `modifiedMs` as in `Disk.modifiedMs`. */
+export interface FileStatus {
+  readonly isDirectory: boolean;
+  readonly size: number;
+  readonly modifiedMs: number;
+}
+
+/** The thread behind a `DiskQueue`, and the queries of that queue which `Disk` cannot serve. */
+export interface DiskWriter {
+  /** Returns memory that the thread can read. It is never freed before `close`. */
+  allocate(bytes: number): Buffer;
+  /**
+   * Calls `take` at the end of this turn of the event loop, executes its changes in order until one fails, and calls
+   * `done`. Calls must not overlap.
+   */
+  execute(take: () => readonly DiskChange[], done: (outcome: BatchOutcome) => void): void;
+  /**
+   * Blocks the event loop until the thread is idle, and returns how many changes of the batch in flight it has executed.
+   * Their slots are then filled. `done` still follows in a later turn.
+   */
+  waitUntilIdle(): number;
+  /** Blocks the event loop, and so is only for the startup. Throws DiskError. */
+  stat(path: string): FileStatus;
+  /** `Disk.space`, off the event loop. */
+  space(path: string): Promise<DiskSpace>;
+  /** `Disk.list`, off the event loop. */
+  list(dir: string): Promise<readonly string[]>;
+  /** Ends the thread. No batch may be in flight. */
+  close(): Promise<void>;
+}
+
+/** Executes a change on the calling thread. Throws DiskError. */
+export function applyChange(disk: Disk, change: DiskChange): void {
+  switch (change.kind) {
+    case 'open':
+      change.slot.file = disk.open(change.path, change.options);
+      return;
+    case 'pwrite':
+      return fileOf(change).pwrite(change.buffer.subarray(change.start, change.start + change.length), change.position);
+    case 'truncate':
+      return fileOf(change).truncate(change.size);
+    case 'close':
+      return change.slot.file?.close();
+    case 'rename':
+      return disk.rename(change.path, change.to);
+    case 'setModifiedMs':
+      return disk.setModifiedMs(change.path, change.wallMs);
+    case 'makeDirectory':
+    case 'makeReadOnly':
+    case 'removeFile':
+    case 'removeDirectory':
+      return disk[change.kind](change.path);
+  }
+}
+
+function fileOf({ kind, slot }: { readonly kind: string; readonly slot: FileSlot }): DiskFile {
+  if (slot.file === undefined) throw new DiskError('EBADF', slot.path, kind);
+  return slot.file;
+}

@@ -1,0 +1,217 @@
+import type { Clock } from '../clock';
+import type { ConcurrencyLimiter } from '../concurrency-limiter';
+import { DiskError, type Disk, type DiskFile } from '../disk';
+import type { ChangeQueue } from './change-queue';
+import type { DiskChange, DiskWriter, FileSlot } from './disk-writer';
+import { isWithin, type TreeNode } from './file-tree';
+import type { UncachedFile, UncachedReads } from './uncached-reads';
+import { copyBytes, type WriteBuffer } from './write-buffer';
+
+/** The parts of a `WriteBehindDisk` that its files use. */
+export interface QueuedFileOwner {
+  /** The disk behind the queue. */
+  readonly target: Disk;
+  readonly writer: DiskWriter;
+  readonly clock: Clock;
+  readonly changes: ChangeQueue;
+  readonly buffer: WriteBuffer;
+  readonly uncached: UncachedReads;
+  readonly syncs: ConcurrencyLimiter;
+  readonly isStarted: boolean;
+  /** Queues a change, or executes it during the startup. Throws DiskError. */
+  submit(change: DiskChange, node: TreeNode): void;
+  blocked(path: string): void;
+}
+
+/** An open file of a `WriteBehindDisk`. A read returns what is on disk, with the queued changes applied to it. */
+export class QueuedFile implements DiskFile, UncachedFile {
+  readonly path: string;
+  /** The sequence number of the change that opens the file. */
+  readonly #openedBy: number;
+  #isOpen = true;
+  #callsInFlight = 0;
+
+  /** Call it right after the change that fills `slot` was submitted. */
+  constructor(
+    private readonly owner: QueuedFileOwner,
+    readonly node: TreeNode,
+    private readonly slot: FileSlot,
+    private readonly isReadOnly: boolean,
+  ) {
+    this.path = slot.path;
+    this.#openedBy = owner.changes.queued;
+  }
+
+  size(): number {
+    this.#check('size');
+    return this.node.size;
+  }
+
+  cachedFrom(): number {
+    return this.node.cache.from(this.node.size);
+  }
+
+  pread(target: Buffer, position: number): number {
+    this.#check('pread');
+    const wanted = this.#withinFile(target, position);
+    if (wanted.length === 0 || this.node.cache.read(wanted, position)) return wanted.length;
+    return this.owner.uncached.read(this, wanted, position);
+  }
+
+  async read(target: Buffer, position: number): Promise<number> {
+    this.#check('read');
+    const wanted = this.#withinFile(target, position);
+    if (wanted.length === 0 || this.node.cache.read(wanted, position)) return wanted.length;
+    const applyQueued = this.#queuedChangesOf(wanted, position);
+    return this.#inFlight(async () => {
+      const isOpening = ({ change }: { change: DiskChange }) => change.kind === 'open' && change.slot === this.slot;
+      if (this.slot.file === undefined) await this.owner.changes.barrier(isOpening, this.#openedBy);
+      return applyQueued(await this.#opened().read(wanted, position));
+    });
+  }
+
+  readBlocking(target: Buffer, position: number): number {
+    const { owner, slot } = this;
+    owner.blocked(this.path);
+    const applyQueued = this.#queuedChangesOf(target, position);
+    const executed = slot.file === undefined ? owner.writer.waitUntilIdle() : 0;
+    if (slot.file !== undefined || owner.changes.openErrors.has(slot))
+      return applyQueued(this.#opened().pread(target, position));
+    const path = this.#pathOnDisk(executed);
+    const file = path === undefined ? undefined : owner.target.open(path, { readOnly: true });
+    try {
+      return applyQueued(file?.pread(target, position) ?? 0);
+    } finally {
+      file?.close();
+    }
+  }
+
+  pwrite(source: Uint8Array, position: number): void {
+    this.#check('pwrite', true);
+    if (source.length === 0) return;
+    const { owner, node } = this;
+    if (owner.isStarted) this.#queueWrite(source, position);
+    else this.#opened().pwrite(source, position);
+    owner.uncached.changed(node, position);
+    node.size = Math.max(node.size, position + source.length);
+    node.modifiedMs = owner.clock.wallMs();
+  }
+
+  truncate(size: number): void {
+    this.#check('truncate', true);
+    const { owner, node, slot } = this;
+    owner.submit({ kind: 'truncate', slot, size }, node);
+    owner.uncached.changed(node, size);
+    node.cache.truncate(size);
+    node.size = size;
+    node.modifiedMs = owner.clock.wallMs();
+  }
+
+  async fdatasync(): Promise<void> {
+    this.#check('fdatasync');
+    const { changes, syncs } = this.owner;
+    await this.#inFlight(async () => {
+      await changes.barrier(({ node, change }) => node === this.node && change.kind !== 'close');
+      await syncs.run(() => this.#opened().fdatasync());
+    });
+  }
+
+  close(): void {
+    if (!this.#isOpen) return;
+    this.#isOpen = false;
+    this.#closeWhenIdle();
+  }
+
+  #queueWrite(source: Uint8Array, position: number): void {
+    const { node, slot } = this;
+    const { changes, buffer } = this.owner;
+    if (changes.failure !== undefined) throw changes.failure;
+    for (let done = 0; done < source.length;) {
+      const chunk = buffer.chunkToFill(changes.written);
+      const start = chunk.usedBytes;
+      const length = Math.min(source.length - done, chunk.bytes.length - start);
+      copyBytes(length === source.length ? source : source.subarray(done, done + length), chunk.bytes, start);
+      node.cache.add(position + done, chunk, start, length);
+      changes.addWrite({ kind: 'pwrite', slot, buffer: chunk.bytes, start, length, position: position + done }, node);
+      chunk.usedBytes += length;
+      chunk.lastSequence = changes.queued;
+      done += length;
+    }
+  }
+
+  #withinFile(target: Buffer, position: number): Buffer {
+    const length = Math.max(0, this.node.size - position);
+    return length < target.length ? target.subarray(0, length) : target;
+  }
+
+  /**
+   * Captures the queued changes of the range that `target` is about to read, which the writer may or may not have executed
+   * by then. Returns a function that applies them to the `count` bytes that were read, and returns the new count.
+   */
+  #queuedChangesOf(target: Buffer, position: number): (count: number) => number {
+    const patches: { readonly at: number; readonly bytes: Buffer | undefined }[] = [];
+    const end = position + target.length;
+    let isChanged = false;
+    for (const { change, node } of this.owner.changes.unfinished()) {
+      if (node !== this.node || (change.kind !== 'pwrite' && change.kind !== 'truncate')) continue;
+      isChanged = true;
+      const from = Math.max(position, change.kind === 'pwrite' ? change.position : change.size);
+      const upTo = change.kind === 'pwrite' ? Math.min(end, change.position + change.length) : end;
+      if (from >= upTo) continue;
+      const shift = change.kind === 'pwrite' ? change.start - change.position : 0;
+      const bytes =
+        change.kind === 'pwrite' ? Buffer.from(change.buffer.subarray(from + shift, upTo + shift)) : undefined;
+      patches.push({ at: from - position, bytes });
+    }
+    return (count) => {
+      if (!isChanged) return count;
+      target.fill(0, count);
+      for (const { at, bytes } of patches) {
+        if (bytes === undefined) target.fill(0, at);
+        else bytes.copy(target, at);
+      }
+      return target.length;
+    };
+  }
+
+  /**
+   * Returns the path that the file has on disk while its opening is queued, by undoing the renames before that. Returns
+   * undefined if it does not exist yet. The writer must be idle, after `executed` changes of its batch.
+   */
+  #pathOnDisk(executed: number): string | undefined {
+    const { changes } = this.owner;
+    if (changes.failure !== undefined) throw changes.failure;
+    let { path } = this;
+    for (const { change, node, sequence } of changes.unfinished(executed).toReversed()) {
+      if (sequence > this.#openedBy) continue;
+      if (change.kind === 'open' && change.options.create === true && node === this.node) return undefined;
+      if (change.kind === 'rename' && isWithin(path, change.to)) path = change.path + path.slice(change.to.length);
+    }
+    return path;
+  }
+
+  #opened(): DiskFile {
+    const { slot } = this;
+    if (slot.file !== undefined) return slot.file;
+    throw this.owner.changes.openErrors.get(slot) ?? new DiskError('EBADF', this.path, 'open');
+  }
+
+  async #inFlight<T>(call: () => Promise<T>): Promise<T> {
+    this.#callsInFlight += 1;
+    try {
+      return await call();
+    } finally {
+      this.#callsInFlight -= 1;
+      this.#closeWhenIdle();
+    }
+  }
+
+  /** The kernel reuses the numbers of descriptors, so a read or a sync in flight could otherwise hit another file. */
+  #closeWhenIdle(): void {
+    if (!this.#isOpen && this.#callsInFlight === 0) this.owner.submit({ kind: 'close', slot: this.slot }, this.node);
+  }
+
+  #check(operation: string, writes = false): void {
+    if (!this.#isOpen || (writes && this.isReadOnly)) throw new DiskError('EBADF', this.path, operation);
+  }
+}

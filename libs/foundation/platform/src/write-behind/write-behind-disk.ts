@@ -1,0 +1,309 @@
+import { ConcurrencyLimiter } from '../concurrency-limiter';
+import { DiskError, type Disk, type DiskFile, type DiskLock, type DiskSpace, type OpenOptions } from '../disk';
+import type { FilePool } from '../file-pool';
+import { limitOpenFiles } from '../limit-open-files';
+import { ChangeQueue, type ChangeQueueOptions } from './change-queue';
+import type { DiskQueue, DiskQueueListener, DiskQueueOptions, QueuedDisk } from './disk-queue';
+import { applyChange, type DiskChange, type DiskWriter, type FileSlot } from './disk-writer';
+import { FileTree, TreeNode } from './file-tree';
+import { QueuedFile, type QueuedFileOwner } from './queued-file';
+import type { QueuedChange } from './set-aside-changes';
+import { UncachedReads } from './uncached-reads';
+import { WriteBuffer } from './write-buffer';
+
+/** Concurrent syncs of one directory tree. Each occupies a thread of the pool, for as long as its disk stalls. */
+const SYNCS_PER_DISK_MAX = 4;
+
+export interface WriteBehindOptions extends DiskQueueOptions, Omit<ChangeQueueOptions, 'onOutOfDescriptors'> {
+  /** The disk that `writer` changes. Its files serve the reads and syncs. */
+  readonly target: Disk;
+  /** The descriptors that the files opened `onDemand` share with those of the whole process. */
+  readonly pool: FilePool;
+  /** Called when the event loop is about to wait for a read of the file at `path`. */
+  readonly onBlockingRead?: ((path: string) => void) | undefined;
+}
+
+/** Puts a queue and a writer thread in front of a directory tree (decision 96). Throws DiskError. */
+export function createWriteBehindDisk(options: WriteBehindOptions): QueuedDisk {
+  const disk = new WriteBehindDisk(options);
+  return { disk: limitOpenFiles(disk, options.pool), queue: disk };
+}
+
+/** Applies each change to a `FileTree` at once, and to the disk later. */
+class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
+  readonly target: Disk;
+  readonly writer: DiskWriter;
+  readonly clock: WriteBehindOptions['clock'];
+  readonly changes: ChangeQueue;
+  readonly buffer: WriteBuffer;
+  readonly uncached = new UncachedReads();
+  readonly syncs = new ConcurrencyLimiter(() => SYNCS_PER_DISK_MAX);
+  readonly bytesMax: number;
+  isStarted = false;
+  blockingReads = 0;
+  readonly #tree: FileTree;
+  /** The last result of `DiskWriter.space`, and the bytes that were written before it. */
+  #measured: { readonly space: DiskSpace | DiskError; readonly writtenBytes: number } | undefined;
+  #isMeasuring = false;
+  #isClosed = false;
+
+  constructor(private readonly options: WriteBehindOptions) {
+    const { target, writer, clock, timers, logger, pool, root, bufferBytes } = options;
+    this.target = target;
+    this.writer = writer;
+    this.clock = clock;
+    this.bytesMax = bufferBytes;
+    this.changes = new ChangeQueue({ writer, clock, timers, logger, onOutOfDescriptors: () => void pool.shrink() });
+    this.buffer = new WriteBuffer(writer, bufferBytes);
+    this.#tree = new FileTree({ list: (dir) => target.list(dir), stat: (path) => writer.stat(path) }, root);
+  }
+
+  // The queue.
+
+  get queued(): number {
+    return this.changes.queued;
+  }
+
+  get written(): number {
+    return this.changes.written;
+  }
+
+  get queuedBytes(): number {
+    return this.changes.queuedBytes;
+  }
+
+  get waitedMs(): number {
+    return this.changes.waitedMs;
+  }
+
+  get failure(): DiskError | undefined {
+    return this.changes.failure;
+  }
+
+  start(): void {
+    this.#measured = { space: orError(() => this.target.space(this.options.root)), writtenBytes: 0 };
+    this.isStarted = true;
+  }
+
+  listen(listener: DiskQueueListener): void {
+    this.changes.listener = listener;
+    const { failure } = this;
+    if (failure !== undefined) void Promise.resolve().then(() => listener.onFailed(failure));
+  }
+
+  afterWritten(sequence: number, run: () => void): void {
+    this.changes.afterWritten(sequence, run);
+  }
+
+  drained(): Promise<void> | undefined {
+    return this.written === this.queued ? undefined : this.changes.barrier(() => true).catch(() => undefined);
+  }
+
+  ifCached<T>(work: () => T): T | undefined {
+    return this.uncached.ifCached(work);
+  }
+
+  withoutBlocking<T>(work: () => T): T | Promise<T> {
+    return this.isStarted ? this.uncached.withoutBlocking(work) : work();
+  }
+
+  async listOnDisk(dir: string): Promise<readonly string[]> {
+    await this.drained();
+    return this.writer.list(dir);
+  }
+
+  async close(): Promise<void> {
+    await this.changes.barrier(() => false).catch(() => undefined);
+    await this.changes.end(new DiskError('EBADF', this.options.root, 'use after close of'));
+    this.#isClosed = true;
+    await this.writer.close();
+  }
+
+  submit(change: DiskChange, node: TreeNode, lanes?: readonly string[]): void {
+    if (change.kind !== 'close' && this.failure !== undefined) throw this.failure;
+    if (this.isStarted && !this.#isClosed) this.changes.add(change, node, lanes);
+    else applyChange(this.target, change);
+    const onlyReads = change.kind === 'close' || (change.kind === 'open' && change.options.create !== true);
+    if (!onlyReads) this.uncached.changed();
+  }
+
+  blocked(path: string): void {
+    if (!this.isStarted) return;
+    this.blockingReads += 1;
+    this.options.onBlockingRead?.(path);
+  }
+
+  // The disk.
+
+  open(path: string, { create = false, readOnly = false }: OpenOptions = {}): DiskFile {
+    const found = this.#tree.find(path);
+    if (found?.loadError !== undefined) throw found.loadError;
+    if (found?.entries !== undefined) throw new DiskError('EISDIR', path, 'open');
+    if (found === undefined && !create) throw new DiskError('ENOENT', path, 'open');
+    const { parent, name } = this.#tree.placeOf(path, 'open');
+    const node = found ?? new TreeNode(name, undefined);
+    const slot: FileSlot = { path, file: undefined };
+    // A file that somebody has copied here since the startup is not in the tree, and must not be overwritten.
+    const options = found === undefined ? { create, exclusive: true, readOnly } : { readOnly };
+    this.#submitNamed({ kind: 'open', slot, path, options }, node);
+    if (found === undefined) {
+      node.modifiedMs = this.clock.wallMs();
+      node.moveTo(parent, name);
+    }
+    return new QueuedFile(this, node, slot, readOnly);
+  }
+
+  exists(path: string): boolean {
+    return orError(() => this.#tree.find(path)) instanceof TreeNode;
+  }
+
+  list(dir: string): readonly string[] {
+    const node = this.#tree.find(dir);
+    if (node?.loadError !== undefined) throw node.loadError;
+    if (node !== undefined && node.entries === undefined) throw new DiskError('ENOTDIR', dir, 'list');
+    return [...(node?.entries?.keys() ?? [])].sort();
+  }
+
+  isDirectory(path: string): boolean {
+    return this.#tree.find(path)?.entries !== undefined;
+  }
+
+  /** Returns the previous measurement, less what was queued since, and starts the next one. */
+  space(path: string): DiskSpace {
+    if (this.#measured === undefined) return this.target.space(path);
+    const { space, writtenBytes } = this.#measured;
+    if (!this.#isMeasuring) void this.#measure();
+    if (space instanceof DiskError) throw space;
+    return { ...space, freeBytes: Math.max(0, space.freeBytes - (this.changes.totalBytes - writtenBytes)) };
+  }
+
+  makeDirectory(path: string): void {
+    let dir = this.#tree.root;
+    for (const name of this.#tree.partsOf(path)) {
+      const found = dir.entries?.get(name);
+      if (found !== undefined && found.entries === undefined) throw new DiskError('ENOTDIR', path, 'makeDirectory');
+      const next = found ?? new TreeNode(name, new Map());
+      if (found === undefined) {
+        this.#submitNamed({ kind: 'makeDirectory', path: `${dir.path}/${name}` }, next);
+        next.moveTo(dir, name);
+      }
+      dir = next;
+    }
+  }
+
+  rename(from: string, to: string): void {
+    const node = this.#existing(from, 'rename');
+    const replaced = this.#tree.find(to);
+    if (replaced === node) return;
+    if (replaced?.entries !== undefined)
+      throw new DiskError(replaced.entries.size > 0 ? 'ENOTEMPTY' : 'EISDIR', to, 'rename');
+    if (replaced !== undefined && node.entries !== undefined) throw new DiskError('ENOTDIR', to, 'rename');
+    const { parent, name } = this.#tree.placeOf(to, 'rename');
+    this.#submitNamed({ kind: 'rename', path: from, to }, node);
+    node.moveTo(parent, name);
+  }
+
+  modifiedMs(path: string): number {
+    return this.#existing(path, 'modifiedMs').modifiedMs;
+  }
+
+  setModifiedMs(path: string, wallMs: number): void {
+    const node = this.#existing(path, 'setModifiedMs');
+    this.#submitNamed({ kind: 'setModifiedMs', path, wallMs }, node);
+    node.modifiedMs = wallMs;
+  }
+
+  makeReadOnly(path: string): void {
+    this.#submitNamed({ kind: 'makeReadOnly', path }, this.#existing(path, 'makeReadOnly'));
+  }
+
+  removeFile(path: string): void {
+    const node = this.#tree.find(path);
+    if (node === undefined) return;
+    if (node.entries !== undefined) throw new DiskError('EISDIR', path, 'removeFile');
+    this.#submitNamed({ kind: 'removeFile', path }, node);
+    node.unlink();
+  }
+
+  removeDirectory(path: string): void {
+    const node = this.#tree.find(path);
+    if (node === undefined) return;
+    this.#submitNamed({ kind: 'removeDirectory', path }, node);
+    node.unlink();
+  }
+
+  lock(path: string): DiskLock | undefined {
+    return this.target.lock(path);
+  }
+
+  lockHolder(path: string): string | undefined {
+    return this.target.lockHolder(path);
+  }
+
+  async fsyncDirectory(dir: string): Promise<void> {
+    if (!this.#tree.contains(dir)) return this.syncs.run(() => this.target.fsyncDirectory(dir));
+    const node = this.#existing(dir, 'fsyncDirectory');
+    // The directory is synced by its path, so a rename in the meantime makes the sync miss it.
+    for (let path = ''; path !== node.path && !node.isRemoved;) {
+      path = node.path;
+      const lane = this.#laneOf(path, node);
+      await this.changes.barrier((queued) =>
+        node === this.#tree.root ? isInRoot(queued) : queued.lanes.includes(lane),
+      );
+      await this.syncs
+        .run(() => this.target.fsyncDirectory(path))
+        .catch((error: unknown) => {
+          const isMoved =
+            error instanceof DiskError && error.code === 'ENOENT' && (path !== node.path || node.isRemoved);
+          if (!isMoved) throw error;
+        });
+    }
+  }
+
+  async #measure(): Promise<void> {
+    const { totalBytes, queuedBytes } = this.changes;
+    this.#isMeasuring = true;
+    const space = await this.writer.space(this.options.root).catch(asDiskError);
+    this.#isMeasuring = false;
+    this.#measured = { space, writtenBytes: totalBytes - queuedBytes };
+  }
+
+  #existing(path: string, operation: string): TreeNode {
+    const node = this.#tree.find(path);
+    if (node === undefined) throw new DiskError('ENOENT', path, operation);
+    return node;
+  }
+
+  /** Submits a change that finds its file by a path, and so depends on the earlier changes of names. */
+  #submitNamed(change: Extract<DiskChange, { readonly path: string }>, node: TreeNode): void {
+    const paths = change.kind === 'rename' ? [change.path, change.to] : [change.path];
+    this.submit(
+      change,
+      node,
+      paths.map((path) => this.#laneOf(path, node)),
+    );
+  }
+
+  #laneOf(path: string, node: TreeNode): string {
+    const [first = '', second] = this.#tree.partsOf(path);
+    return second === undefined && node.entries === undefined ? '' : first;
+  }
+}
+
+/** Whether a change concerns a name in the root: that of a file there, or of a partition directory. */
+function isInRoot({ lanes, node }: QueuedChange): boolean {
+  return lanes.includes('') || node.entries !== undefined;
+}
+
+function orError<T>(call: () => T): T | DiskError {
+  try {
+    return call();
+  } catch (error) {
+    return asDiskError(error);
+  }
+}
+
+function asDiskError(error: unknown): DiskError {
+  if (error instanceof DiskError) return error;
+  throw error;
+}

@@ -1,0 +1,120 @@
+import type { DiskWriter } from './disk-writer';
+
+/** A write buffer has about this many chunks, each of which is evicted at once. */
+const CHUNKS = 32;
+const CHUNK_BYTES_MAX = 1024 * 1024;
+
+/** A piece of a write buffer. */
+export interface Chunk {
+  readonly bytes: Buffer;
+  usedBytes: number;
+  /** The sequence number of the last change that writes from this chunk. */
+  lastSequence: number;
+  /** The caches that may refer to this chunk. */
+  caches: FileCache[];
+}
+
+/** Copies bytes. `Buffer.copy` and `set` take a much slower path if either side is shared memory. */
+export function copyBytes(source: Uint8Array, target: Buffer, targetStart: number): void {
+  if (source.length > 0) target.fill(source, targetStart, targetStart + source.length);
+}
+
+/**
+ * The memory of a queue's writes, as a ring of chunks. Bytes stay after they were written, as the cache of the newest ones,
+ * until their chunk is needed again. The ring grows beyond its size only while all its chunks have unwritten bytes.
+ */
+export class WriteBuffer {
+  readonly #chunks: Chunk[] = [];
+  readonly #chunkBytes: number;
+
+  constructor(
+    private readonly writer: Pick<DiskWriter, 'allocate'>,
+    private readonly sizeBytes: number,
+  ) {
+    this.#chunkBytes = Math.min(CHUNK_BYTES_MAX, Math.ceil(sizeBytes / CHUNKS));
+  }
+
+  /** Returns a chunk with free space. `written` is `DiskQueue.written`. */
+  chunkToFill(written: number): Chunk {
+    const chunks = this.#chunks;
+    const newest = chunks.at(-1);
+    if (newest !== undefined && newest.usedBytes < this.#chunkBytes) return newest;
+    const isReusable = chunks.length * this.#chunkBytes >= this.sizeBytes && (chunks[0]?.lastSequence ?? 0) <= written;
+    const oldest = isReusable ? chunks.shift() : undefined;
+    for (const cache of oldest?.caches ?? []) cache.evict(oldest);
+    const bytes = oldest?.bytes ?? this.writer.allocate(this.#chunkBytes);
+    const chunk = { bytes, usedBytes: 0, lastSequence: 0, caches: [] };
+    chunks.push(chunk);
+    return chunk;
+  }
+}
+
+/**
+ * The bytes that were last written to a file, if they are still in the write buffer: one contiguous range, in extents.
+ * The extents are parallel arrays, because an object for each write would live long enough to burden the garbage collector.
+ */
+export class FileCache {
+  #end = 0;
+  /** The file position, the chunk and the start in that chunk of each extent, in ascending order. */
+  readonly #positions: number[] = [];
+  readonly #chunks: Chunk[] = [];
+  readonly #starts: number[] = [];
+
+  /** The position from which a file of `size` bytes is cached to its end. */
+  from(size: number): number {
+    return this.#end === size ? (this.#positions[0] ?? size) : size;
+  }
+
+  /** Adds the `length` bytes at `start` in `chunk`, which belong at the file's `position`. */
+  add(position: number, chunk: Chunk, start: number, length: number): void {
+    if (position !== this.#end) this.truncate(position < this.#end ? position : 0);
+    const last = this.#chunks.length - 1;
+    const isSameChunk = last >= 0 && this.#chunks[last] === chunk;
+    if (!isSameChunk) chunk.caches.push(this);
+    if (!isSameChunk || (this.#starts[last] ?? 0) + position - (this.#positions[last] ?? 0) !== start) {
+      this.#positions.push(position);
+      this.#chunks.push(chunk);
+      this.#starts.push(start);
+    }
+    this.#end = position + length;
+  }
+
+  truncate(size: number): void {
+    const count = this.#extentAt(size - 1) + 1;
+    this.#positions.length = this.#chunks.length = this.#starts.length = count;
+    this.#end = Math.min(this.#end, size);
+  }
+
+  /** Forgets the extents in `chunk`, which is the oldest of its buffer. */
+  evict(chunk: Chunk | undefined): void {
+    let count = 0;
+    while (count < this.#chunks.length && this.#chunks[count] === chunk) count += 1;
+    for (const extents of [this.#positions, this.#chunks, this.#starts]) extents.splice(0, count);
+  }
+
+  /** Fills `target` from the file's `position`. Returns false, and leaves `target` as it is, unless all bytes are cached. */
+  read(target: Buffer, position: number): boolean {
+    const end = position + target.length;
+    let extent = this.#extentAt(position);
+    if (extent < 0 || end > this.#end) return false;
+    for (let at = position; at < end; extent += 1) {
+      const upTo = Math.min(end, this.#positions[extent + 1] ?? end);
+      const start = (this.#starts[extent] ?? 0) + at - (this.#positions[extent] ?? 0);
+      copyBytes((this.#chunks[extent] as Chunk).bytes.subarray(start, start + upTo - at), target, at - position);
+      at = upTo;
+    }
+    return true;
+  }
+
+  /** Returns the index of the last extent that begins at or before `position`, or -1. */
+  #extentAt(position: number): number {
+    let low = 0;
+    let high = this.#positions.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#positions[middle] ?? 0) <= position) low = middle + 1;
+      else high = middle;
+    }
+    return low - 1;
+  }
+}
