@@ -5,6 +5,8 @@ import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@milena/log-store';
 import type { MetadataRecord, PartitionState } from '@milena/metadata';
 import { NO_EPOCH, offset, uuidFromBytes, uuidToBytes, ZERO_UUID, type TimestampMs, type Uuid } from '@milena/model';
 import {
+  createWriteBehindDisk,
+  FilePool,
   noMeter,
   noTracer,
   type Connector,
@@ -15,9 +17,11 @@ import {
 } from '@milena/platform';
 import {
   createMemoryDisk,
+  createMemoryDiskWriter,
   createMemoryNetwork,
   createMemoryObjectService,
   createMemoryStateStores,
+  createPausableTimers,
   createProcessTime,
   createRecordingLogger,
   createSeededRandom,
@@ -26,6 +30,7 @@ import {
   type MemoryNetwork,
   type MemoryObjectService,
   type MemoryStateStores,
+  type PausableTimers,
   type VirtualTime,
   memoryCompressor,
 } from '@milena/platform/testing';
@@ -68,6 +73,8 @@ export interface ClusterFixtureOptions {
   /** Log directories of each broker, all on one disk. The first one holds the coordinators' state. */
   readonly directories?: readonly string[];
   readonly syncLatencyMs?: { readonly min: number; readonly max: number };
+  /** Whether each log directory has a writer thread, as in a real broker. By default files are written at once. */
+  readonly writesBehind?: boolean;
 }
 
 /** The state of a broker that survives a restart. */
@@ -98,6 +105,8 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
   readonly controller: ScriptedController;
   readonly #disks = new Map<number, FixtureDisk>();
   readonly #brokers = new Map<number, FixtureBroker<Server>>();
+  /** The timers of each writer thread, by broker id and path. */
+  readonly #writers = new Map<string, PausableTimers>();
   #incarnations = 0;
 
   constructor(
@@ -175,7 +184,8 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
       tracer: this.options.tracerOf?.(id) ?? noTracer,
       meter: this.options.meter ?? noMeter,
     };
-    const opened = await this.#openDirectories(platform, directoryId);
+    const writeBehind = this.options.writesBehind === true ? this.#writeBehind(id, platform) : undefined;
+    const opened = await this.#openDirectories({ ...platform, writeBehind }, directoryId);
     const host = process.server(9094);
     const fatal: Error[] = [];
     const connectionsMax: number[] = [];
@@ -223,6 +233,24 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
     return broker;
   }
 
+  /** The writer thread of a log directory, with `writesBehind`. Pausing it freezes that directory. */
+  writer(id: number, path = DATA): PausableTimers {
+    const writer = this.#writers.get(`${id}:${path}`);
+    if (writer === undefined) throw new Error(`broker ${id} has no writer for ${path}`);
+    return writer;
+  }
+
+  #writeBehind(id: number, { clock, timers, logger }: Platform): Platform['writeBehind'] {
+    const disk = this.disk(id);
+    const pool = new FilePool(1000);
+    return (options) => {
+      const thread = createPausableTimers(timers);
+      this.#writers.set(`${id}:${options.root}`, thread);
+      const writer = createMemoryDiskWriter({ disk, timers: thread.timers, latencyMs: () => 0.05 });
+      return createWriteBehindDisk({ ...options, target: disk, writer, pool, clock, timers, logger });
+    };
+  }
+
   /** Returns a broker's directory ids, in the order of its log directories. */
   directoryIds(id: number): readonly Uuid[] {
     const { directoryId } = this.#diskOf(id);
@@ -250,8 +278,15 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
   async #openDirectories(platform: Platform, firstId: Uuid) {
     const logDirectories: OpenedDirectory[] = [];
     const unopenedDirectories: string[] = [];
+    const writeBufferBytes = this.server.number('log.dir.write.buffer.bytes');
     for (const [index, path] of this.#directories.entries()) {
-      const opening = openLogDirectory({ ...platform, path, config: DEFAULT_LOG_CONFIG, verify: undefined });
+      const opening = openLogDirectory({
+        ...platform,
+        path,
+        config: DEFAULT_LOG_CONFIG,
+        writeBufferBytes,
+        verify: undefined,
+      });
       const opened = await this.time.resolve(opening.catch(() => undefined));
       if (opened?.ok === false) throw new Error(opened.error.message);
       if (opened === undefined) unopenedDirectories.push(path);
