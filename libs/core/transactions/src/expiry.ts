@@ -6,17 +6,20 @@ import type { TransactionsImage } from './transactions-image';
 const PASS_RECORDS_MAX = 1_000;
 
 /**
- * Aborts transactions that have been open for longer than their `transaction.timeout.ms`. If the clock was set back by
- * more than that, a transaction's timeout begins again. It would otherwise block consumers until the clock has caught up.
+ * Aborts transactions that have been open for longer than their `transaction.timeout.ms`, by either of two clocks. The
+ * wall clock also covers the time under earlier coordinators. `observedMs` returns for how long this coordinator has
+ * seen the id's transaction open, on the monotonic clock. It ends a transaction although the wall clock was set back.
  */
-export function abortTimedOut(image: TransactionsImage, wallMs: number): TransactionDecision<void> {
+export function abortTimedOut(
+  image: TransactionsImage,
+  { wallMs, observedMs }: { readonly wallMs: number; readonly observedMs: (transactionalId: string) => number },
+): TransactionDecision<void> {
   const records: TransactionRecord[] = [];
   for (const [transactionalId, known] of image.entries()) {
     if (records.length >= PASS_RECORDS_MAX) break;
     if (known.status !== 'Ongoing') continue;
-    if (known.startedMs + known.timeoutMs < wallMs) records.push(...fenceTransaction(transactionalId, known, wallMs));
-    else if (known.startedMs - known.timeoutMs > wallMs)
-      records.push({ type: 'Transaction', transactionalId, value: { ...known, startedMs: wallMs } });
+    const ageMs = Math.max(wallMs - known.startedMs, observedMs(transactionalId));
+    if (ageMs > known.timeoutMs) records.push(...fenceTransaction(transactionalId, known, wallMs));
   }
   return { records, response: undefined };
 }

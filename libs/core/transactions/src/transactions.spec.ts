@@ -179,7 +179,7 @@ describe('a transactional id', () => {
     fixture.add(100, 0);
     const later = (ms: number) => {
       fixture.wallMs += ms;
-      fixture.apply(() => abortTimedOut(fixture.image, fixture.wallMs));
+      fixture.apply(() => abortTimedOut(fixture.image, { wallMs: fixture.wallMs, observedMs: () => 0 }));
       fixture.apply(() => expireTransactionalIds(fixture.image, { wallMs: fixture.wallMs, expirationMs: 100_000 }));
       return fixture.image.size === 0 ? 'nothing' : fixture.shown;
     };
@@ -199,26 +199,19 @@ describe('a transactional id', () => {
     fixture.wallMs -= 900_000_000;
     fixture.add(100, 0);
     fixture.wallMs += 60_001;
-    fixture.apply(() => abortTimedOut(fixture.image, fixture.wallMs));
+    fixture.apply(() => abortTimedOut(fixture.image, { wallMs: fixture.wallMs, observedMs: () => 0 }));
     expect(fixture.shown).toBe('PrepareAbort 100/1');
   });
 
-  it.each([
-    [60_000, 120_001],
-    [60_001, 60_001],
-    [900_000_000, 60_001],
-  ])('has its transaction aborted after the wall clock was set back by %i ms', (backMs, abortedAfterMs) => {
+  it('has its transaction aborted by the monotonic clock, and not rewritten, after the wall clock was set back', () => {
     const fixture = new TransactionFixture();
-    fixture.wallMs += backMs;
     fixture.init();
     fixture.add(100, 0);
-    const later = (ms: number) => {
-      fixture.wallMs += ms;
-      fixture.apply(() => abortTimedOut(fixture.image, fixture.wallMs));
-      return fixture.shown;
-    };
-    const shown = [later(-backMs), later(abortedAfterMs - 1), later(1)];
-    expect(shown).toEqual(['Ongoing 100/0', 'Ongoing 100/0', 'PrepareAbort 100/1']);
+    const pass = (ms: number) =>
+      abortTimedOut(fixture.image, { wallMs: fixture.wallMs - 900_000, observedMs: () => ms });
+    expect(pass(60_000).records).toEqual([]);
+    fixture.apply(() => pass(60_001));
+    expect(fixture.shown).toBe('PrepareAbort 100/1');
   });
 
   it('verifies that its open transaction includes the given partitions', () => {

@@ -22,6 +22,7 @@ import { TransactionTraces } from './transaction-traces';
 const WRITE_TIMEOUT_MS = 30_000;
 /** Backoff between attempts to write a transaction's completion. */
 const WRITE_RETRY_MS = 100;
+const TIMEOUT_OPERATION = 'transaction timeout';
 
 /** A transaction in PrepareCommit or PrepareAbort, whose markers must be written. */
 export interface DecidedTransaction {
@@ -67,6 +68,8 @@ export class ActiveTransactions extends ReplicatedCoordinator<TransactionsImage,
    * again.
    */
   readonly #finishing = new Set<Transaction>();
+  /** When this coordinator first saw each open transaction, on the monotonic clock, by transactional id. */
+  readonly #openSinceMs = new Map<string, number>();
   /** Undefined if tracing is off. */
   readonly #traces: TransactionTraces | undefined;
   #decisions = 0;
@@ -88,7 +91,7 @@ export class ActiveTransactions extends ReplicatedCoordinator<TransactionsImage,
 
   override start(leaderEpoch: number): void {
     super.start(leaderEpoch);
-    for (const [transactionalId] of this.committed.entries()) this.#decided.add(transactionalId);
+    for (const [transactionalId] of this.committed.entries()) this.#track(transactionalId);
     this.#finishDecided();
   }
 
@@ -121,7 +124,9 @@ export class ActiveTransactions extends ReplicatedCoordinator<TransactionsImage,
   }
 
   abortTimedOut(): void {
-    void this.#cleanUp('transaction timeout', (image, { wallMs }) => abortTimedOut(image, wallMs));
+    const nowMs = this.parts.platform.clock.monotonicMs();
+    const observedMs = (transactionalId: string): number => nowMs - (this.#openSinceMs.get(transactionalId) ?? nowMs);
+    void this.#cleanUp(TIMEOUT_OPERATION, (image, { wallMs }) => abortTimedOut(image, { wallMs, observedMs }));
   }
 
   expireTransactionalIds(): void {
@@ -161,12 +166,21 @@ export class ActiveTransactions extends ReplicatedCoordinator<TransactionsImage,
     for (const record of written) {
       if (record.type !== 'Transaction') continue;
       const { transactionalId: id } = record;
-      this.#decided.add(id);
-      this.#traces?.onWrite(id, { before: before.find(id), after: this.state.latest.find(id) }, outcome);
+      this.#track(id);
+      const isTimeout = operation === TIMEOUT_OPERATION;
+      this.#traces?.onWrite(id, { before: before.find(id), after: this.state.latest.find(id), isTimeout }, outcome);
     }
     // Without followers, the high watermark advanced inside the append, before the state had registered the batch.
     this.highWatermarkMoved();
     return outcome;
+  }
+
+  /** Takes note of a transactional id that was loaded or written. */
+  #track(transactionalId: string): void {
+    this.#decided.add(transactionalId);
+    if (this.state.latest.find(transactionalId)?.status !== 'Ongoing') this.#openSinceMs.delete(transactionalId);
+    else if (!this.#openSinceMs.has(transactionalId))
+      this.#openSinceMs.set(transactionalId, this.parts.platform.clock.monotonicMs());
   }
 
   /**

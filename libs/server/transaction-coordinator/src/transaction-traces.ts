@@ -6,6 +6,8 @@ import { TransactionTrace, type Committed, type TransactionOutcome } from './tra
 interface TransactionChange {
   readonly before: Transaction | undefined;
   readonly after: Transaction | undefined;
+  /** Whether the write aborts a transaction that has timed out. */
+  readonly isTimeout: boolean;
 }
 
 /** Traces the transactions of one coordinator, from the changes of state that it writes. */
@@ -20,7 +22,7 @@ export class TransactionTraces {
   }
 
   /** Records a write to `__transaction_state`. */
-  onWrite(transactionalId: string, { before, after }: TransactionChange, committed: Committed): void {
+  onWrite(transactionalId: string, { before, after, isTimeout }: TransactionChange, committed: Committed): void {
     // The state is unchanged if the append failed.
     if (before === undefined || after === undefined || before === after) return;
     const { tracer } = this.platform;
@@ -28,7 +30,7 @@ export class TransactionTraces {
       if (before.status !== 'Ongoing' && tracer.admits('transaction')) this.#start(transactionalId, after, 0);
       this.find(transactionalId)?.onPartitionsAdded(committed);
     } else if (before.status === 'Ongoing') {
-      const outcome = outcomeOf(before, after);
+      const outcome = isTimeout ? 'timeout' : outcomeOf(before, after);
       // Operators search for failed transactions, so a busy producer must not use up their rate limit.
       const isFailed = outcome === 'timeout' || outcome === 'fenced';
       if (isFailed && !this.#open.has(transactionalId) && tracer.admits('failed transaction'))
@@ -55,5 +57,5 @@ function outcomeOf(ongoing: Transaction, decided: Transaction): TransactionOutco
   if (decided.status === 'PrepareCommit') return 'commit';
   // Below version 2 of KIP-890, only `fenceTransaction` bumps the epoch.
   if (decided.version >= EPOCH_PER_TRANSACTION || decided.producerEpoch === ongoing.producerEpoch) return 'abort';
-  return ongoing.startedMs + ongoing.timeoutMs < decided.updatedMs ? 'timeout' : 'fenced';
+  return 'fenced';
 }

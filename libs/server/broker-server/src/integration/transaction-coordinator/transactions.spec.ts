@@ -1,3 +1,4 @@
+import { timestampMs } from '@milena/model';
 import { ID, TransactionCoordinatorFixture } from '../../testing/transaction-coordinator-fixture';
 
 async function setUp(...ids: readonly number[]): Promise<TransactionCoordinatorFixture> {
@@ -159,5 +160,48 @@ describe('a transaction', () => {
     const requested = brokers.transactions(1).addPartitions(add);
     expect(await brokers.time.resolve(requested)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
     expect(brokers.transactions(1).describe(ID)).toMatchObject({ value: { status: 'Empty' } });
+  });
+});
+
+describe('a transaction with a timeout of 60 s, if the wall clock is set back by an hour,', () => {
+  async function opened() {
+    const brokers = await setUp(1);
+    const producer = await brokers.initialize();
+    await brokers.write(1, 'a', producer);
+    const { clock } = brokers.time;
+    const { wallMs } = clock;
+    const setBack = jest.spyOn(clock, 'wallMs').mockImplementation(() => timestampMs(wallMs() - 3_600_000));
+    return { brokers, producer, correctClock: () => setBack.mockRestore() };
+  }
+
+  test('is aborted in time', async () => {
+    const { brokers, producer } = await opened();
+    await brokers.time.advance(71_000);
+    expect(await brokers.end(producer, 'commit')).toMatchObject({ error: 'PRODUCER_FENCED' });
+  });
+
+  test('is aborted by the next coordinator', async () => {
+    const { brokers, producer } = await opened();
+    brokers.kill(1);
+    await brokers.start(1);
+    await brokers.time.advance(75_000);
+    expect(await brokers.end(producer, 'commit')).toMatchObject({ error: 'PRODUCER_FENCED' });
+  });
+
+  test('is not aborted early when the clock is corrected', async () => {
+    const { brokers, producer, correctClock } = await opened();
+    await brokers.time.advance(20_000);
+    correctClock();
+    await brokers.time.advance(20_000);
+    expect(await brokers.end(producer, 'commit')).toMatchObject({ error: 'NONE' });
+  });
+
+  test('does not pass its age on to the next transaction', async () => {
+    const { brokers, producer } = await opened();
+    await brokers.time.advance(50_000);
+    const next = await brokers.end(producer, 'commit');
+    await brokers.write(1, 'b', next);
+    await brokers.time.advance(50_000);
+    expect(await brokers.end(next, 'commit')).toMatchObject({ error: 'NONE' });
   });
 });
