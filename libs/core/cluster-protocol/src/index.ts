@@ -38,7 +38,7 @@ export { readRangeRpc } from './replica/read-range-rpc';
 export { leaderAndIsrRpc } from './replica/leader-and-isr-rpc';
 export { updateMetadataRpc } from './replica/update-metadata-rpc';
 export { stopReplicaRpc } from './replica/stop-replica-rpc';
-export { registerBrokerRpc } from './controller/register-broker-rpc';
+export { registerBrokerRpc, type RegistrationOutcome } from './controller/register-broker-rpc';
 export { registerControllerRpc } from './controller/register-controller-rpc';
 export { brokerHeartbeatRpc } from './controller/broker-heartbeat-rpc';
 export { createTopicsRpc } from './controller/create-topics-rpc';

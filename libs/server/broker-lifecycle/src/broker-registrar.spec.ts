@@ -28,17 +28,14 @@ it.each([
     { heldMs: 2_500, responseMs: 4_000, electionMs: Infinity },
     true,
   ],
-  [
-    'keeps trying when a slow response may be from a new controller',
-    { heldMs: 9_000, responseMs: 2_000, electionMs: Infinity },
-    true,
-  ],
+  ['gives up although every response is slow', { heldMs: 9_000, responseMs: 2_000, electionMs: Infinity }, false],
   ['keeps trying when a new controller renews the session', { heldMs: 5_000, responseMs: 1, electionMs: 2_500 }, true],
 ])('a broker whose id is already registered %s', async (_name, { heldMs, responseMs, electionMs }, isRegistered) => {
   const time = createVirtualTime();
   const unary: ActiveControllerChannel['unary'] = async () => {
     const nowMs = time.nowMs();
-    const response = nowMs < heldMs ? failure('DUPLICATE_BROKER_REGISTRATION', '') : success({ brokerEpoch: 9 });
+    const rejection = { ...failure('DUPLICATE_BROKER_REGISTRATION', ''), controllerEpoch: nowMs < electionMs ? 1 : 2 };
+    const response = nowMs < heldMs ? rejection : success({ brokerEpoch: 9 });
     await sleep(time.timers, nowMs === 0 ? 1 : responseMs);
     return { ok: true, value: registerBrokerRpc.encodeResponse(response) };
   };
@@ -49,7 +46,6 @@ it.each([
     request: REQUEST,
     channel: { unary } as ActiveControllerChannel,
     duplicateIdTimeoutMs: DUPLICATE_ID_TIMEOUT_MS,
-    controllerEpoch: () => (time.nowMs() < electionMs ? 1 : 2),
     logId: () => undefined,
   });
   expect((await time.resolve(registrar.register()))?.ok).toBe(isRegistered);
@@ -73,7 +69,6 @@ it.each([
     request: REQUEST,
     channel: { unary } as ActiveControllerChannel,
     duplicateIdTimeoutMs: DUPLICATE_ID_TIMEOUT_MS,
-    controllerEpoch: () => 1,
     logId: () => 1,
   });
   expect((await time.resolve(registrar.register(formerEpoch), 120_000))?.ok).toBe(isRegistered);

@@ -1,15 +1,13 @@
-import { registerBrokerRpc } from '@milena/cluster-protocol';
+import { registerBrokerRpc, type RegistrationOutcome } from '@milena/cluster-protocol';
 import type { RegisterBrokerRequest } from '@milena/controller';
 import type { ActiveControllerChannel } from '@milena/controller-client';
-import { exponentialBackoffMs, success, type ErrorName, type Failure, type Result } from '@milena/model';
+import { exponentialBackoffMs, success, type ErrorName, type Result } from '@milena/model';
 import { Waiters, type Clock, type Logger, type Timers, type TraceContext } from '@milena/platform';
 import { callController } from './call-controller';
 import type { Registrar } from './registrar';
 
 const CALL_TIMEOUT_MS = 5_000;
 const BACKOFF = { initialMs: 20, maxMs: 500 };
-/** A response that takes this share of `duplicateIdTimeoutMs` may have waited for a controller election. */
-const SLOW_RESPONSE_SHARE = 1 / 8;
 
 /** Registration errors that are not retriable. */
 const NON_RETRIABLE_ERRORS: ReadonlySet<ErrorName> = new Set<ErrorName>([
@@ -30,8 +28,6 @@ export interface BrokerRegistrarOptions {
    * expired, so a live broker must hold the id.
    */
   readonly duplicateIdTimeoutMs: number;
-  /** Epoch of the active controller, as last known to this broker. */
-  readonly controllerEpoch: () => number;
   /** Id of this broker's copy of the metadata log, if it is known. */
   readonly logId: () => number | undefined;
 }
@@ -40,7 +36,7 @@ export interface BrokerRegistrarOptions {
 export class BrokerRegistrar implements Registrar {
   readonly #backoff = new Waiters();
   /** Since when the controller of this epoch has returned only DUPLICATE_BROKER_REGISTRATION. */
-  #duplicateSince: { readonly epoch: number; readonly sinceMs: number } | undefined;
+  #duplicateSince: { readonly epoch: number | undefined; readonly sinceMs: number } | undefined;
   #isClosed = false;
 
   constructor(private readonly options: BrokerRegistrarOptions) {}
@@ -59,13 +55,19 @@ export class BrokerRegistrar implements Registrar {
       const sentAtMs = clock.monotonicMs();
       const logId = this.options.logId();
       const sent = logId === undefined ? request : { ...request, logId };
-      const outcome = await callController(channel, registerBrokerRpc, sent, CALL_TIMEOUT_MS, trace?.());
+      const outcome: RegistrationOutcome = await callController(
+        channel,
+        registerBrokerRpc,
+        sent,
+        CALL_TIMEOUT_MS,
+        trace?.(),
+      );
       if (this.#isClosed) break;
       if (outcome.ok) return success(outcome.value.brokerEpoch);
       const { error } = outcome;
       // A running broker keeps serving its partitions until its own quorum is back.
       const isForeign = error.code === 'INCONSISTENT_CLUSTER_ID' && formerEpoch !== undefined;
-      if (this.#isFinal(error, sentAtMs) && !isForeign) return outcome;
+      if (this.#isFinal(outcome, sentAtMs) && !isForeign) return { ok: false, error };
       if (error.code !== lastError)
         logger.warn('failed to register broker, retrying', { error: error.code, message: error.message });
       lastError = error.code;
@@ -83,19 +85,16 @@ export class BrokerRegistrar implements Registrar {
   /**
    * Whether to stop retrying after this error. The timeout is measured to the send time, `sentAtMs`, because a
    * delayed response may describe an old state. It restarts with each controller epoch, because a new controller gives
-   * every registered broker a new session, even a dead one. It also restarts after a slow response, which may be from a
-   * new controller that this broker has not heard of yet.
+   * every registered broker a new session, even a dead one.
    */
-  #isFinal({ code }: Failure, sentAtMs: number): boolean {
-    if (code !== 'DUPLICATE_BROKER_REGISTRATION') {
+  #isFinal({ error, controllerEpoch: epoch }: RegistrationOutcome & { readonly ok: false }, sentAtMs: number): boolean {
+    if (error.code !== 'DUPLICATE_BROKER_REGISTRATION') {
       this.#duplicateSince = undefined;
-      return NON_RETRIABLE_ERRORS.has(code);
+      return NON_RETRIABLE_ERRORS.has(error.code);
     }
-    const { clock, duplicateIdTimeoutMs, controllerEpoch } = this.options;
-    const epoch = controllerEpoch();
-    const nowMs = clock.monotonicMs();
-    const isSlow = nowMs - sentAtMs > duplicateIdTimeoutMs * SLOW_RESPONSE_SHARE;
-    if (isSlow || this.#duplicateSince?.epoch !== epoch) this.#duplicateSince = { epoch, sinceMs: nowMs };
+    const { clock, duplicateIdTimeoutMs } = this.options;
+    if (this.#duplicateSince === undefined || this.#duplicateSince.epoch !== epoch)
+      this.#duplicateSince = { epoch, sinceMs: clock.monotonicMs() };
     return sentAtMs - this.#duplicateSince.sinceMs > duplicateIdTimeoutMs;
   }
 }

@@ -5,13 +5,13 @@ import { failure, type Result } from '@milena/model';
 import type { TraceContext } from '@milena/platform';
 
 /** Calls the active controller. No response yields REQUEST_TIMED_OUT, a malformed response UNKNOWN_SERVER_ERROR. */
-export async function callController<Request, Response>(
+export async function callController<Request, Response extends Result<unknown>>(
   channel: ActiveControllerChannel,
-  rpc: Rpc<Request, Result<Response>>,
+  rpc: Rpc<Request, Response>,
   request: Request,
   timeoutMs: number,
   trace?: TraceContext,
-): Promise<Result<Response>> {
+): Promise<Response | Result<never>> {
   const outcome = await channel.unary(rpc.method, rpc.encodeRequest(request), timeoutMs, trace);
   if (!outcome.ok)
     return failure('REQUEST_TIMED_OUT', `No response from the active controller: ${outcome.error.message}`);

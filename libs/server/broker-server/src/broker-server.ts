@@ -518,7 +518,6 @@ export class BrokerServer {
       timers: platform.timers,
       logger: platform.logger,
       channel: lifecycleChannel,
-      controllerEpoch: () => metadataLog.leader().epoch,
       logId: () => metadataLog.identity().logId,
       duplicateIdTimeoutMs: server.number('broker.session.timeout.ms') + server.number('broker.heartbeat.interval.ms'),
       request: {

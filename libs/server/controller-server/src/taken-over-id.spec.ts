@@ -37,6 +37,12 @@ describe('the newer of two copies of a broker, after the next controller took ov
     expect(await cluster.heartbeat(102, 1)).toMatchObject({ response: { value: { isFenced: false } } });
   });
 
+  it('makes the older copy get a rejection with the epoch of that controller', async () => {
+    const { cluster, older } = await takenOver();
+    const rejected = await cluster.call(102, registerBrokerRpc, older);
+    expect(rejected).toMatchObject({ response: { controllerEpoch: 2 } });
+  });
+
   it('keeps the id while it is still fenced, even before it has contacted the new controller', async () => {
     const { cluster, older, newer, holder } = await takenOver({ isUnfenced: false });
     expect(await cluster.call(102, registerBrokerRpc, older)).toMatchObject(TAKEN_OVER);

@@ -60,7 +60,7 @@ function requests<Request, Response>(rpc: Rpc<Request, Response>, ...values: Req
   return values.map((value) => ({ name: rpc.method, value, again: () => rpc.decodeRequest(rpc.encodeRequest(value)) }));
 }
 
-function responses<Request, Response>(rpc: Rpc<Request, Response>, ...values: Response[]) {
+function responses<Request, Response>(rpc: Rpc<Request, Response>, ...values: NoInfer<Response>[]) {
   return values.map((value) => ({
     name: rpc.method,
     value,
@@ -80,7 +80,10 @@ const CASES = [
     logDirectories: [id],
     previousBrokerEpoch: -1,
   }),
-  ...responses(registerBrokerRpc, success({ brokerEpoch: 12 }), failure('DUPLICATE_BROKER_REGISTRATION', 'held')),
+  ...responses(registerBrokerRpc, success({ brokerEpoch: 12 }), {
+    ...failure('DUPLICATE_BROKER_REGISTRATION', 'held'),
+    controllerEpoch: 3,
+  }),
   ...requests(brokerHeartbeatRpc, {
     principal,
     brokerId: 0,

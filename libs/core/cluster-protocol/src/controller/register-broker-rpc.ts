@@ -7,6 +7,9 @@ import { defineRpc } from '../rpc';
 import { listenerFromWire } from './node-on-wire';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
+/** The response to a registration. A rejection has the epoch of the controller that decided it. */
+export type RegistrationOutcome = Result<RegisterBrokerResponse> & { readonly controllerEpoch?: number };
+
 /** Registration of a broker (KIP-631). */
 export const registerBrokerRpc = defineRpc(
   BrokerLifecycleService.method.registerBroker,
@@ -43,11 +46,14 @@ export const registerBrokerRpc = defineRpc(
     }),
   },
   {
-    toWire: (response: Result<RegisterBrokerResponse>) => ({
+    toWire: (response: RegistrationOutcome) => ({
       ...outcomeToWire(response),
       brokerEpoch: BigInt(response.ok ? response.value.brokerEpoch : NO_OFFSET),
+      ...(response.controllerEpoch === undefined ? {} : { controllerEpoch: response.controllerEpoch }),
     }),
-    fromWire: (message): Result<RegisterBrokerResponse> =>
-      outcomeFromWire(message, () => ({ brokerEpoch: offsetFromWire(message.brokerEpoch) })),
+    fromWire: (message): RegistrationOutcome => ({
+      ...outcomeFromWire(message, () => ({ brokerEpoch: offsetFromWire(message.brokerEpoch) })),
+      ...(message.controllerEpoch === undefined ? {} : { controllerEpoch: message.controllerEpoch }),
+    }),
   },
 );

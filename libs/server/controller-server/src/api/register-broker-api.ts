@@ -1,10 +1,5 @@
-import { registerBrokerRpc } from '@milena/cluster-protocol';
-import {
-  registerBroker,
-  type PartitionSweep,
-  type RegisterBrokerRequest,
-  type RegisterBrokerResponse,
-} from '@milena/controller';
+import { registerBrokerRpc, type RegistrationOutcome } from '@milena/cluster-protocol';
+import { registerBroker, type PartitionSweep, type RegisterBrokerRequest } from '@milena/controller';
 import { success, type Result, type Uuid } from '@milena/model';
 import { sleep, type TraceContext } from '@milena/platform';
 import type { BrokerRegistration } from '@milena/metadata';
@@ -14,7 +9,7 @@ import type { ControllerApi } from './controller-api';
 /**
  * The controller's handler of RegisterBroker requests. The broker's session starts at the append, before the commit.
  */
-export const registerBrokerApi: ControllerApi<RegisterBrokerRequest, Result<RegisterBrokerResponse>> = {
+export const registerBrokerApi: ControllerApi<RegisterBrokerRequest, RegistrationOutcome> = {
   rpc: registerBrokerRpc,
   isBrokerLifecycle: true,
   async handle(controller, request, { trace }) {
@@ -29,7 +24,7 @@ async function register(
   controller: QuorumController,
   request: RegisterBrokerRequest,
   trace: TraceContext | undefined,
-): Promise<Result<Result<RegisterBrokerResponse>>> {
+): Promise<Result<RegistrationOutcome>> {
   const nowMs = controller.nowMs();
   controller.sessions.noteSuccessor(request.brokerId, request.previousBrokerEpoch);
   let vacating: PartitionSweep | undefined;
@@ -52,9 +47,11 @@ async function register(
     if (controller.isActive && broker?.incarnationId === request.incarnationId) {
       controller.sessions.contact(broker, nowMs);
     }
+    const { epoch } = controller;
     const result = await outcome;
     if (!result.ok) return result;
-    if (!result.value.ok) return success(result.value);
+    if (!result.value.ok)
+      return success({ ...result.value, ...(epoch === undefined ? {} : { controllerEpoch: epoch }) });
     const step = result.value.value;
     if (step.kind === 'registered') return success(success({ brokerEpoch: step.brokerEpoch }));
     ({ vacating } = step);
@@ -76,7 +73,7 @@ function endedWithPreviousController({ options, sessions }: QuorumController, br
 function logOutcome(
   controller: QuorumController,
   { brokerId, incarnationId, listeners, rack, machineId }: RegisterBrokerRequest,
-  outcome: Result<RegisterBrokerResponse>,
+  outcome: RegistrationOutcome,
 ): void {
   const { logger } = controller.options.platform;
   if (outcome.ok) {

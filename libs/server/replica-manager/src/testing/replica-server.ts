@@ -102,7 +102,6 @@ export class ReplicaServer {
     const registrar = new BrokerRegistrar({
       ...platform,
       channel,
-      controllerEpoch: () => metadataLog.leader().epoch,
       logId: () => metadataLog.identity().logId,
       duplicateIdTimeoutMs: 2 * sessionTimeoutMs,
       request: {
