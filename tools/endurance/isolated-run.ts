@@ -28,6 +28,7 @@ import { clock } from './report/chart.ts';
 import { reportPage } from './report/report-page.ts';
 import { runStep, waitForClients, type Period, type Run } from './run-step.ts';
 import type { IsolatedOptions, IsolatedResult } from './run.ts';
+import { plannedMinutesOf, type Step } from './schedule.ts';
 import { RECOVERY_TIMEOUT_MS, sleepSeconds, waitFor } from './wait-for.ts';
 
 const options: IsolatedOptions = JSON.parse(process.argv[2]!);
@@ -37,6 +38,7 @@ const system = options.system === 'kafka' ? apacheKafkaSystem : milenaSystem(rel
 const historyFile = openSync(join(out, 'history.ndjson'), 'w');
 const history = new History((entry) => writeSync(historyFile, `${JSON.stringify(entry)}\n`));
 const timeline: Period[] = [];
+const completedSteps: Step[] = [];
 const print = (line: string) =>
   console.log(`${clock(Date.now() - (timeline[0]?.from ?? Date.now())).padStart(5)}  ${line}`);
 /** Each line of a log starts with the runner's time, because the clocks of the nodes jump. */
@@ -79,7 +81,7 @@ async function audit({ cluster, clients, links }: StartedRun) {
   const tiering = cluster.store === undefined ? [] : checkTiering(cluster, history, await cluster.store.objects());
   return [
     ...checkReplicas(cluster, variant.topics),
-    ...checkMaintenance(cluster.withRole('controller'), history),
+    ...checkMaintenance(cluster.withRole('controller'), history, plannedMinutesOf(completedSteps)),
     ...tiering,
   ];
 }
@@ -107,6 +109,7 @@ async function runSchedule(run: Run) {
     if (Date.now() >= stopAt && index < steps.length - 1) continue;
     const checkedFrom = Date.now() - RECOVERY_TIMEOUT_MS;
     await runStep(run, step);
+    completedSteps.push(step);
     const [finding] = checkRecords(history.since(checkedFrom), timeline).findings;
     if (finding !== undefined)
       return [{ ...finding, message: `stopped after step ${index + 1} of ${steps.length}: ${finding.message}` }];

@@ -1,4 +1,4 @@
-import { EVENT_KINDS, planSchedule, type Event } from './schedule.ts';
+import { EVENT_KINDS, plannedMinutesOf, planSchedule, type Event } from './schedule.ts';
 
 const SEEDS = Array.from({ length: 200 }, (_, seed) => seed * 7_919);
 const eventsOf = (options: Parameters<typeof planSchedule>[0]) =>
@@ -19,6 +19,13 @@ it('has at least one event, and ends with a quiet period', () => {
 
 it('measures a failover in every run', () => {
   for (const seed of SEEDS) expect(eventsOf({ seed, minutes: 2 })[0]!.kind).toBe('failover');
+});
+
+it('plans at least the requested minutes, and fewer than ten for a run of two', () => {
+  for (const seed of SEEDS) {
+    expect(plannedMinutesOf(planSchedule({ seed, minutes: 10 }))).toBeGreaterThanOrEqual(10);
+    expect(plannedMinutesOf(planSchedule({ seed, minutes: 2 }))).toBeLessThan(10);
+  }
 });
 
 it('has every kind of event within 40 minutes', () => {

@@ -163,6 +163,10 @@ const plannedSeconds = (events: Event[]) =>
   RECOVERY_SECONDS +
   Math.max(...events.map(({ kind, afterSeconds, seconds = 0 }) => afterSeconds + seconds + (WORK_SECONDS[kind] ?? 0)));
 
+/** The planned length of some steps. Unlike their real duration, it does not depend on the speed of the machine. */
+export const plannedMinutesOf = (steps: Step[]) =>
+  steps.reduce((sum, step) => sum + ('events' in step ? plannedSeconds(step.events) : step.quietSeconds), 0) / 60;
+
 /**
  * Plans about `minutes` of steps, of which the last is a quiet period. A longer schedule begins with the events of a
  * shorter one.
