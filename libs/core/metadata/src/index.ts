@@ -113,6 +113,7 @@ export type {
 } from './mirror/mirror-link';
 export { MIRROR_SASL_MECHANISMS } from './mirror/mirror-link';
 export {
+  INITIAL_MIRROR_PARTITION,
   isReadOnlyMirror,
   type MirrorCheckpoint,
   type MirrorCutover,

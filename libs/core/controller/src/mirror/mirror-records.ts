@@ -1,13 +1,14 @@
-import type {
-  MetadataImage,
-  MetadataRecord,
-  MirrorCutover,
-  MirrorLink,
-  MirrorPartition,
-  MirrorStop,
-  MirrorTopic,
+import {
+  INITIAL_MIRROR_PARTITION,
+  type MetadataImage,
+  type MetadataRecord,
+  type MirrorCutover,
+  type MirrorLink,
+  type MirrorPartition,
+  type MirrorStop,
+  type MirrorTopic,
 } from '@milena/metadata';
-import { minOffset, NO_OFFSET, ZERO_OFFSET, type Uuid } from '@milena/model';
+import { minOffset, NO_OFFSET, type Uuid } from '@milena/model';
 import { CHANGES_PER_PART } from '../partitions/decision-part';
 
 /** A partition of a mirror topic. */
@@ -23,16 +24,6 @@ const UNKNOWN_CUTOVER: MirrorCutover = {
   mirrorEndOffset: NO_OFFSET,
   sourceEndOffset: NO_OFFSET,
   mirrorStableOffset: NO_OFFSET,
-};
-
-const UNCHANGED_PARTITION: MirrorPartition = {
-  stop: undefined,
-  truncation: undefined,
-  missedOffsetCount: 0,
-  missedEndOffset: ZERO_OFFSET,
-  truncatedOffsetCount: 0,
-  lastLossAtMs: -1,
-  cutover: undefined,
 };
 
 /** The record that makes a new topic a mirror. A topic of a promoting link joins the promotion. */
@@ -53,7 +44,7 @@ export function topicRecord(topic: MirrorTopic, change: TopicChange): MetadataRe
 
 /** The mirror state of a partition, also if the image has none. */
 export function partitionState(image: MetadataImage, { topicId, partitionId }: PartitionKey): MirrorPartition {
-  return image.mirrorPartition(topicId, partitionId) ?? UNCHANGED_PARTITION;
+  return image.mirrorPartition(topicId, partitionId) ?? INITIAL_MIRROR_PARTITION;
 }
 
 /** The record that changes some fields of a partition's mirror state. */

@@ -1,4 +1,4 @@
-import type { Offset, Uuid } from '@milena/model';
+import { ZERO_OFFSET, type Offset, type Uuid } from '@milena/model';
 
 /**
  * The state of a mirror topic. A topic is `failed` when its source topic was deleted or re-created. `promoted` and
@@ -91,6 +91,17 @@ export interface MirrorPartition {
   /** Absent until the first one. The creation of the topic then takes its place. */
   readonly checkpoint?: MirrorCheckpoint;
 }
+
+/** The state of a mirror partition that has no `MirrorPartitionRecord` yet. */
+export const INITIAL_MIRROR_PARTITION: MirrorPartition = {
+  stop: undefined,
+  truncation: undefined,
+  missedOffsetCount: 0,
+  missedEndOffset: ZERO_OFFSET,
+  truncatedOffsetCount: 0,
+  lastLossAtMs: -1,
+  cutover: undefined,
+};
 
 /** Whether a topic rejects writes because it is a mirror. */
 export function isReadOnlyMirror(topic: MirrorTopic | undefined): boolean {

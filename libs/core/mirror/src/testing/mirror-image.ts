@@ -1,4 +1,5 @@
 import {
+  INITIAL_MIRROR_PARTITION,
   createDelta,
   emptyImage,
   type MetadataImage,
@@ -7,7 +8,7 @@ import {
   type MirrorPartition,
   type MirrorTopic,
 } from '@milena/metadata';
-import { offset, ZERO_OFFSET, ZERO_UUID } from '@milena/model';
+import { offset, ZERO_UUID } from '@milena/model';
 
 const NOTHING = { include: [], exclude: [] };
 
@@ -84,13 +85,7 @@ export class MirrorImage {
       type: 'MirrorPartitionRecord',
       topicId: name,
       partitionId: 0,
-      stop: undefined,
-      truncation: undefined,
-      missedOffsetCount: 0,
-      missedEndOffset: ZERO_OFFSET,
-      truncatedOffsetCount: 0,
-      lastLossAtMs: -1,
-      cutover: undefined,
+      ...INITIAL_MIRROR_PARTITION,
       ...changes,
     });
   }

@@ -1,4 +1,4 @@
-import type { MirrorPartition } from '@milena/metadata';
+import { INITIAL_MIRROR_PARTITION, type MirrorPartition } from '@milena/metadata';
 import { invariant, maxOffset, minOffset, NO_EPOCH, offset } from '@milena/model';
 import { ALL_EPOCHS_MIRRORED } from '../producer-state';
 import type { DiskOperation, ReplicaEffect, ReplicaEvent, ReplicaFacts } from '../replica-events';
@@ -38,13 +38,9 @@ export function partitionChanged({
     leaderRecoveryState,
   } as const;
   const mirror: MirrorPartition = {
+    ...INITIAL_MIRROR_PARTITION,
     truncation: truncation && { leaderEpoch: truncation.leaderEpoch, offset: offset(truncation.offset) },
     missedEndOffset: offset(missedEndOffset ?? 0),
-    missedOffsetCount: 0,
-    truncatedOffsetCount: 0,
-    lastLossAtMs: -1,
-    stop: undefined,
-    cutover: undefined,
   };
   return {
     kind: 'partition-changed',

@@ -1,5 +1,11 @@
 import type { Plain } from '@milena/cluster-protocol';
-import type { MetadataRecord, MirrorLink, MirrorPartition, MirrorTopic } from '@milena/metadata';
+import {
+  INITIAL_MIRROR_PARTITION,
+  type MetadataRecord,
+  type MirrorLink,
+  type MirrorPartition,
+  type MirrorTopic,
+} from '@milena/metadata';
 import { offset } from '@milena/model';
 import type { MirrorLinkStatus } from '@milena/proto/broker/broker_mirror_coordinator';
 import { GatewayFixture, testUuid } from '../testing/gateway-fixture';
@@ -42,15 +48,6 @@ const TOPIC: MirrorTopic = {
   promotion: undefined,
   firstWritableEpoch: undefined,
 };
-const PARTITION: MirrorPartition = {
-  stop: undefined,
-  truncation: undefined,
-  cutover: undefined,
-  missedOffsetCount: 0,
-  missedEndOffset: offset(0),
-  truncatedOffsetCount: 0,
-  lastLossAtMs: -1,
-};
 const TRUNCATED = {
   stop: { reason: 'source-truncated', offset: offset(10), endOffset: offset(17), message: 'lost' },
 } as const;
@@ -67,7 +64,7 @@ function mirrored({ topic, partition, lagMs = 0, link }: Mirror) {
   const records: MetadataRecord[] = [
     { type: 'MirrorLinkRecord', ...LINK },
     { type: 'MirrorTopicRecord', ...TOPIC, ...topic },
-    { type: 'MirrorPartitionRecord', topicId, partitionId: 0, ...PARTITION, ...partition },
+    { type: 'MirrorPartitionRecord', topicId, partitionId: 0, ...INITIAL_MIRROR_PARTITION, ...partition },
   ];
   const lists = { errors: [], warnings: [], promotions: [], sourceEnds: [] };
   const links = [{ linkId, lastSuccessMs: NOW_MS, omittedWarningCount: 0, groupCount: 0, ...lists, ...link }];

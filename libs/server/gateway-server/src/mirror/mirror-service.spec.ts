@@ -9,7 +9,12 @@ import {
   type Rpc,
 } from '@milena/cluster-protocol';
 import type { MirrorResponse } from '@milena/controller';
-import type { MetadataRecord, MirrorLinkSettings, MirrorTopic } from '@milena/metadata';
+import {
+  INITIAL_MIRROR_PARTITION,
+  type MetadataRecord,
+  type MirrorLinkSettings,
+  type MirrorTopic,
+} from '@milena/metadata';
 import { failure, NO_OFFSET, success } from '@milena/model';
 import type { MirrorPartitionStatus } from '@milena/proto/broker/broker_mirror';
 import { broker, GatewayFixture, served, testUuid, topic, type ServedRpc } from '../testing/gateway-fixture';
@@ -265,10 +270,15 @@ describe('mirror topics', () => {
   it('accept missed tombstones only if the request says so, also if it names the topic', async () => {
     const fixture = await cluster(leader);
     const requests = accepted(fixture, changeMirrorStateRpc);
-    const losses = { missedOffsetCount: 0, missedEndOffset: 0, truncatedOffsetCount: 0, lastLossAtMs: -1 };
     const stop = { reason: 'tombstones-expired', offset: 95, endOffset: 95, message: 'expired' };
     fixture.log.commit([
-      { type: 'MirrorPartitionRecord', topicId: testUuid(1), partitionId: 0, ...losses, stop } as MetadataRecord,
+      {
+        type: 'MirrorPartitionRecord',
+        topicId: testUuid(1),
+        partitionId: 0,
+        ...INITIAL_MIRROR_PARTITION,
+        stop,
+      } as MetadataRecord,
     ]);
     const request = { name, topics: ['topics/clicks'] };
     expect(await fixture.call('MirrorService/ResumeMirror', request)).toEqual({});
@@ -282,11 +292,16 @@ describe('mirror topics', () => {
 
   it('wait for a leader that has not confirmed their cutover', async () => {
     const fixture = await cluster(leads());
-    const losses = { missedOffsetCount: 0, missedEndOffset: 0, truncatedOffsetCount: 0, lastLossAtMs: -1 };
     const cutover = { mirrorEndOffset: 90, sourceEndOffset: 100, mirrorStableOffset: -1 };
     fixture.log.commit([
       mirror(1, { state: 'failed-over', firstWritableEpoch: 6 }),
-      { type: 'MirrorPartitionRecord', topicId: testUuid(1), partitionId: 1, ...losses, cutover } as MetadataRecord,
+      {
+        type: 'MirrorPartitionRecord',
+        topicId: testUuid(1),
+        partitionId: 1,
+        ...INITIAL_MIRROR_PARTITION,
+        cutover,
+      } as MetadataRecord,
     ]);
     expect(
       await fixture.call('MirrorService/ListMirrorTopics', { parent: name, filter: 'state = STATE_FAILED_OVER' }),
@@ -405,8 +420,13 @@ it.each([
     unresolved: [],
   };
   const fixture = await cluster(served(mirrorVerificationRpcs.verifyMirrorPartition, () => success(step)));
-  const losses = { missedOffsetCount: 0, missedEndOffset: 0, truncatedOffsetCount: 0, lastLossAtMs: -1 };
-  const stored = { type: 'MirrorPartitionRecord', topicId: testUuid(1), partitionId: 0, stop, ...losses };
+  const stored = {
+    type: 'MirrorPartitionRecord',
+    topicId: testUuid(1),
+    partitionId: 0,
+    ...INITIAL_MIRROR_PARTITION,
+    stop,
+  };
   fixture.log.commit([mirror(1, state), stored as unknown as MetadataRecord]);
   const stream = fixture.stream('MirrorService/VerifyMirror', { name, topics: ['topics/clicks'] });
   await fixture.time.advance(1_000);

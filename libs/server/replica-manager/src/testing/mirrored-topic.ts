@@ -1,5 +1,10 @@
-import type { MetadataRecord, MirrorPartition, MirrorTopic } from '@milena/metadata';
-import { NO_TIMESTAMP, offset, producerId, timestampMs, ZERO_OFFSET } from '@milena/model';
+import {
+  INITIAL_MIRROR_PARTITION,
+  type MetadataRecord,
+  type MirrorPartition,
+  type MirrorTopic,
+} from '@milena/metadata';
+import { NO_TIMESTAMP, offset, producerId, timestampMs } from '@milena/model';
 import { batchesOf, encodeBatch, encodeTransactionMarker, stampBatch } from '@milena/record-batch';
 import type { MirrorLeader } from '../mirror/mirror-leader';
 import { testUuid, TOPIC, type ClusterFixtureOptions } from './cluster-fixture';
@@ -70,13 +75,7 @@ export function mirrorPartitionRecord(state: Partial<MirrorPartition>): Metadata
     type: 'MirrorPartitionRecord',
     topicId: TOPIC.id,
     partitionId: 0,
-    stop: undefined,
-    truncation: undefined,
-    missedOffsetCount: 0,
-    missedEndOffset: ZERO_OFFSET,
-    truncatedOffsetCount: 0,
-    lastLossAtMs: -1,
-    cutover: undefined,
+    ...INITIAL_MIRROR_PARTITION,
     ...state,
   };
 }

@@ -1,4 +1,4 @@
-import type { MirrorPartition } from '@milena/metadata';
+import { INITIAL_MIRROR_PARTITION } from '@milena/metadata';
 import { offset, producerId } from '@milena/model';
 import {
   encodeBatch,
@@ -12,16 +12,6 @@ import type { ReplicaView } from './changed-logs';
 import { MIRROR } from './invariants';
 import { MirrorHistory } from './mirror-history';
 import { SourceHistory } from './source-history';
-
-const NO_LOSS: MirrorPartition = {
-  stop: undefined,
-  truncation: undefined,
-  missedOffsetCount: 0,
-  missedEndOffset: offset(0),
-  truncatedOffsetCount: 0,
-  lastLossAtMs: -1,
-  cutover: undefined,
-};
 
 /** A batch of one record. */
 function batch(at: number, epoch: number, { key = `${at}`, isTransactional = false } = {}): BatchView {
@@ -95,7 +85,10 @@ describe('the history of a mirror partition', () => {
     const { source, mirror, found } = setUp();
     source.observe(leader(0, [a, b, c], 2));
     mirror.observe(leader(0, [a]));
-    mirror.recorded({ ...NO_LOSS, missedOffsetCount, missedEndOffset: offset(missedOffsetCount === 0 ? 0 : 2) }, false);
+    mirror.recorded(
+      { ...INITIAL_MIRROR_PARTITION, missedOffsetCount, missedEndOffset: offset(missedOffsetCount === 0 ? 0 : 2) },
+      false,
+    );
     mirror.observe(leader(0, [c], 2));
     expect(found()).toBe(invariant);
   });
@@ -134,7 +127,7 @@ describe('the history of a mirror partition', () => {
     ])('checks a truncation %s', (_, { to, count, isAllowed }, invariant) => {
       const { mirror, found } = diverged();
       const truncation = { leaderEpoch: 1, offset: offset(to) };
-      mirror.recorded({ ...NO_LOSS, truncation, truncatedOffsetCount: count }, isAllowed);
+      mirror.recorded({ ...INITIAL_MIRROR_PARTITION, truncation, truncatedOffsetCount: count }, isAllowed);
       mirror.observe(leader(1, [a, b, batch(2, 1)]));
       expect(found()).toBe(invariant);
     });
@@ -151,7 +144,10 @@ describe('the history of a mirror partition', () => {
     source.observe(leader(0, batches));
     mirror.observe(leader(0, batches));
     source.observe(leader(1, [a, b]));
-    mirror.recorded({ ...NO_LOSS, truncation: { leaderEpoch: 1, offset: offset(2) }, truncatedOffsetCount: 1 }, true);
+    mirror.recorded(
+      { ...INITIAL_MIRROR_PARTITION, truncation: { leaderEpoch: 1, offset: offset(2) }, truncatedOffsetCount: 1 },
+      true,
+    );
     mirror.observe(leader(1, batches.slice(0, end)));
     expect(found()).toBe(invariant);
   });

@@ -1,4 +1,5 @@
-import { NO_OFFSET, offset, ZERO_OFFSET } from '@milena/model';
+import { INITIAL_MIRROR_PARTITION } from '@milena/metadata';
+import { NO_OFFSET, offset } from '@milena/model';
 import { TOPIC, writeInTransaction } from '@milena/replica-manager/testing';
 import { MirrorFixture } from '../../testing/mirror-fixture';
 
@@ -21,12 +22,11 @@ async function failedOver() {
   network.block('host2', 'host1');
   await source.produced(1, ['b', 'c']);
   await time.advance(1_000);
-  const losses = { missedOffsetCount: 0, missedEndOffset: ZERO_OFFSET, truncatedOffsetCount: 0, lastLossAtMs: -1 };
   const cutover = { mirrorEndOffset: NO_OFFSET, sourceEndOffset: offset(4), mirrorStableOffset: NO_OFFSET };
   log.append([
     { type: 'MirrorTopicRecord', ...log.image.mirrorTopic(TOPIC.id)!, state: 'failed-over', firstWritableEpoch: 5 },
     { type: 'PartitionChangeRecord', ...PARTITION, leaderEpoch: 5 },
-    { type: 'MirrorPartitionRecord', ...PARTITION, ...losses, stop: undefined, truncation: undefined, cutover },
+    { type: 'MirrorPartitionRecord', ...PARTITION, ...INITIAL_MIRROR_PARTITION, cutover },
   ]);
   await time.advance(2_000);
   expect(log.image.mirrorPartition(TOPIC.id, 0)?.cutover).toEqual(cutover);
