@@ -85,6 +85,11 @@ export class ActiveCoordinator extends ReplicatedCoordinator<GroupsImage, Coordi
     });
   }
 
+  /** The groups with all appended writes, committed or not. The next operation is decided on them. */
+  get latest(): GroupsImage {
+    return this.state.latest;
+  }
+
   /** Starts coordinating in the given leader epoch. */
   override start(leaderEpoch: number): void {
     super.start(leaderEpoch);

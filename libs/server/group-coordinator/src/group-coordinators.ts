@@ -331,6 +331,15 @@ export class GroupCoordinators implements BrokerModule {
     return { groups: found.committed, position: found.committedUpTo?.nextOffset ?? 0 };
   }
 
+  /**
+   * Returns the groups of a partition with the writes in flight; undefined unless this broker leads it and has loaded
+   * it. A commit that the caller makes without awaiting anything is appended right after these writes.
+   */
+  latestGroups(partition: number): GroupsImage | undefined {
+    const found = this.#partitions.coordinator(partition);
+    return typeof found === 'string' ? undefined : found.latest;
+  }
+
   /** Resolves when the writes in flight to a partition are committed, so that `committedGroups` shows them. */
   async awaitWrites(partition: number): Promise<ErrorName> {
     const found = this.#partitions.coordinator(partition);

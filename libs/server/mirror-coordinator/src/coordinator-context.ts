@@ -13,7 +13,7 @@ export interface CoordinatorContext extends ControllerCaller {
   readonly server: () => EffectiveServerConfig;
   readonly groups: Pick<
     GroupCoordinators,
-    'locate' | 'partitionFor' | 'committedGroups' | 'awaitWrites' | 'commitWithoutMember'
+    'locate' | 'partitionFor' | 'committedGroups' | 'latestGroups' | 'awaitWrites' | 'commitWithoutMember'
   >;
   readonly sourceClients: Pick<SourceClients, 'use' | 'probe'>;
   readonly peers: Pick<BrokerPeers, 'call'>;

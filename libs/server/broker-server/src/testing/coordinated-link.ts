@@ -111,12 +111,13 @@ export class CoordinatedLink extends MirrorFixture {
     return committed && `${committed.offset}${committed.metadata}`;
   }
 
-  /** Makes a member join a consumer group, or leave it. */
-  async member(cluster: Cluster, groupId: string, action: 'join' | 'leave'): Promise<void> {
+  /** Makes a member join a consumer group, or leave it. Returns its member epoch. */
+  async member(cluster: Cluster, groupId: string, action: 'join' | 'leave'): Promise<number> {
     const member = { groupId, memberId: 'm', clientId: '', clientHost: '', mayDescribe: undefined };
     const joining = { memberEpoch: 0, rebalanceTimeoutMs: 1_000, topicNames: [TOPIC.name], owned: new Map() };
     const request = { ...member, ...(action === 'join' ? joining : { memberEpoch: -1 }) };
-    const { error } = await this.time.resolve((await this.groupsOf(cluster, groupId)).consumerHeartbeat(request));
-    if (error !== 'NONE') throw new Error(error);
+    const response = await this.time.resolve((await this.groupsOf(cluster, groupId)).consumerHeartbeat(request));
+    if (response.error !== 'NONE') throw new Error(response.error);
+    return response.memberEpoch;
   }
 }

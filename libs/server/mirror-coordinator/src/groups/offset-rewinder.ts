@@ -1,8 +1,8 @@
-import type { CommittedOffset, GroupImage, GroupsImage } from '@milena/group-metadata';
+import type { CommittedOffset, GroupImage } from '@milena/group-metadata';
 import { byTopic } from '@milena/kafka-client';
 import { OFFSETS_TOPIC, type MetadataDelta, type MetadataImage } from '@milena/metadata';
 import { predatesTruncation, truncatedOffsets, type TruncatedOffsets } from '@milena/mirror';
-import { errorInfo, type Uuid } from '@milena/model';
+import type { Uuid } from '@milena/model';
 import { BackgroundTask, TimeSlicer } from '@milena/platform';
 import type { CoordinatorContext } from '../coordinator-context';
 
@@ -10,13 +10,18 @@ const RETRY_MS = 100;
 
 /**
  * Moves back the offsets of this broker's groups that point to records which a mirror has truncated. It needs neither
- * the source nor the link, because a failover ends the rounds. Groups with members are left to their consumers.
+ * the source nor the link, because a failover ends the rounds. A group with members is moved back when they have
+ * left, unless they have committed an offset by then.
+ *
+ * It reads a partition with its writes in flight. If those are lost, the partition's next leader checks all groups again.
  */
 export class OffsetRewinder {
   /** By topic id; only the topics that have some. */
   readonly #truncated = new Map<Uuid, readonly TruncatedOffsets[]>();
   /** The partitions of `__consumer_offsets` whose groups must be checked, if this broker leads them. */
-  readonly #due = new Set<number>();
+  readonly #duePartitions = new Set<number>();
+  /** The groups in which a check has found an offset to move back. Only they are checked again, until it is gone. */
+  readonly #dueGroups = new Set<string>();
   #hasImage = false;
   readonly #task: BackgroundTask;
 
@@ -37,10 +42,10 @@ export class OffsetRewinder {
     }
     if (this.#truncated.size === 0) return;
     const { id = '', partitionCount = 0 } = image.topicByName(OFFSETS_TOPIC) ?? {};
-    if (hasChanged) for (let index = 0; index < partitionCount; index++) this.#due.add(index);
+    if (hasChanged) for (let index = 0; index < partitionCount; index++) this.#duePartitions.add(index);
     // The previous coordinator of a group may have failed before it was done.
-    for (const index of delta.changedTopics.get(id) ?? []) this.#due.add(index);
-    if (this.#due.size > 0) this.#task.trigger();
+    for (const index of delta.changedTopics.get(id) ?? []) this.#duePartitions.add(index);
+    if (this.#duePartitions.size > 0) this.#task.trigger();
   }
 
   close(): void {
@@ -48,54 +53,54 @@ export class OffsetRewinder {
   }
 
   async #run(): Promise<void> {
-    const { platform, config } = this.context;
-    const topic = this.context.image().topicByName(OFFSETS_TOPIC);
-    const led = [...this.#due].filter((index) => topic?.partition(index)?.leader === config.nodeId);
-    this.#due.clear();
+    const { platform, groups } = this.context;
     const slicer = new TimeSlicer(platform);
-    // All at once, so that a partition whose writes are stalled does not delay the others.
-    await Promise.all(
-      led.map(async (index) => {
-        if (!(await this.#rewindPartition(index, slicer))) this.#due.add(index);
-      }),
-    );
-    if (this.#due.size > 0) this.#task.trigger(RETRY_MS);
-  }
-
-  /** Rewinds the groups of a partition of `__consumer_offsets`. Resolves to false if that must be repeated. */
-  async #rewindPartition(index: number, slicer: TimeSlicer): Promise<boolean> {
-    const committed = await this.#committedGroups(index);
-    if (committed === undefined) return false;
-    const rewinds: Promise<boolean>[] = [];
-    let awaitsTransaction = false;
-    for (const [groupId, group] of committed.entries()) {
-      if (slicer.isDue()) await slicer.pause();
-      if (this.#voidOffsets(group).length > 0) rewinds.push(this.#rewindGroup(groupId, index));
-      awaitsTransaction ||= this.#hasVoidPendingOffset(group);
+    for (const index of [...this.#duePartitions]) {
+      const latest = groups.latestGroups(index);
+      if (latest === undefined && this.#leads(index)) continue;
+      this.#duePartitions.delete(index);
+      for (const [groupId, group] of latest?.entries() ?? []) {
+        if (slicer.isDue()) await slicer.pause();
+        if (this.#needsRewind(group)) this.#dueGroups.add(groupId);
+      }
     }
-    return (await Promise.all(rewinds)).every(Boolean) && !awaitsTransaction;
+    for (const groupId of this.#dueGroups) {
+      if (slicer.isDue()) await slicer.pause();
+      if (this.#rewind(groupId) === 'done') this.#dueGroups.delete(groupId);
+    }
+    if (this.#duePartitions.size + this.#dueGroups.size > 0) this.#task.trigger(RETRY_MS);
   }
 
-  async #rewindGroup(groupId: string, index: number): Promise<boolean> {
-    const committed = await this.#committedGroups(index);
-    if (committed === undefined) return false;
-    const voided = this.#voidOffsets(committed.group(groupId));
+  /** Synchronous, because the commit would overwrite any offset that arrived between it and the read. */
+  #rewind(groupId: string): 'done' | 'check-again' {
+    const { groups } = this.context;
+    const index = groups.partitionFor(groupId);
+    const latest = groups.latestGroups(index);
+    if (latest === undefined) return this.#leads(index) ? 'check-again' : 'done';
+    const group = latest.group(groupId);
+    if (group === undefined || !this.#needsRewind(group)) return 'done';
     // A commit would also replace the offset of an open transaction, which may be lower.
-    const offsets = voided.filter(({ topic, partition }) => !committed.isPending(groupId, topic, partition));
-    if (offsets.length === 0) return voided.length === 0;
+    const offsets = this.#voidOffsets(group).filter(
+      ({ topic, partition }) => !latest.isPending(groupId, topic, partition),
+    );
     const topics = byTopic(offsets, ({ partition, endOffset }) => ({ partition, offset: endOffset, metadata: '' }));
     const commits = topics.map(({ name, partitions }) => ({ topic: name, partitions }));
-    const error = await this.context.groups.commitWithoutMember(groupId, commits);
-    return !errorInfo(error).retriable && offsets.length === voided.length;
+    // Not awaited, so that a stalled partition delays no other. If it is rejected, the next check repeats it.
+    if (commits.length > 0) void groups.commitWithoutMember(groupId, commits);
+    return 'check-again';
   }
 
-  async #committedGroups(index: number): Promise<GroupsImage | undefined> {
-    const { groups } = this.context;
-    return (await groups.awaitWrites(index)) === 'NONE' ? groups.committedGroups(index)?.groups : undefined;
+  /** Whether the metadata makes this broker the leader of a partition of `__consumer_offsets`. It may still be loading. */
+  #leads(index: number): boolean {
+    return this.context.image().topicByName(OFFSETS_TOPIC)?.partition(index)?.leader === this.context.config.nodeId;
   }
 
-  #voidOffsets(group: GroupImage | undefined): readonly TruncatedOffsets[] {
-    return [...(group?.offsets ?? [])].flatMap(([topic, offsets]) =>
+  #needsRewind(group: GroupImage): boolean {
+    return this.#voidOffsets(group).length > 0 || this.#hasVoidPendingOffset(group);
+  }
+
+  #voidOffsets(group: GroupImage): readonly TruncatedOffsets[] {
+    return [...group.offsets].flatMap(([topic, offsets]) =>
       this.#truncatedIn(topic).filter((truncated) => isVoid(offsets.get(truncated.partition), truncated)),
     );
   }

@@ -1,4 +1,5 @@
 import { listGroups, offsetFetch } from '@milena/kafka-protocol';
+import { INITIAL_MIRROR_PARTITION } from '@milena/metadata';
 import { linkCoordinator } from '@milena/mirror';
 import { errorCode, offset, producerId } from '@milena/model';
 import { statusOf, type Channel } from '@milena/platform';
@@ -26,6 +27,10 @@ async function sendOffset(fixture: CoordinatedLink, sequence: number, fields: ob
   );
 }
 
+const topicsAt = (at: number) => [
+  { topic: TOPIC.name, partitions: [{ partition: 0, offset: at, leaderEpoch: -1, metadata: '' }] },
+];
+
 const TRUNCATE = { action: 'resume', truncates: true, acceptsMissedTombstones: false } as const;
 
 /** Mirrors offsets 1 and 5 of two groups. The source then hangs, and the mirror is stopped to be truncated to 3. */
@@ -39,11 +44,8 @@ async function stoppedAtTruncation(controllerClockOffsetMs: number) {
   fixture.hung.add(1).add(2);
   await fixture.rounds();
   const stop = { reason: 'source-truncated', offset: offset(3), endOffset: offset(5), message: '' } as const;
-  const losses = { missedOffsetCount: 0, missedEndOffset: offset(0), truncatedOffsetCount: 0, lastLossAtMs: -1 };
   const key = { topicId: fixture.mirror()!.topicId, partitionId: 0 };
-  fixture.log.append([
-    { type: 'MirrorPartitionRecord', ...key, ...losses, stop, truncation: undefined, cutover: undefined },
-  ]);
+  fixture.log.append([{ type: 'MirrorPartitionRecord', ...key, ...INITIAL_MIRROR_PARTITION, stop }]);
   return fixture;
 }
 
@@ -95,11 +97,62 @@ describe('a group offset that races with a truncation', () => {
   it('moves back if its write was in flight', async () => {
     const fixture = await stoppedAtTruncation(0);
     const groups = await fixture.groupsOf(fixture, 'behind');
-    const topics = [{ topic: TOPIC.name, partitions: [{ partition: 0, offset: 5, metadata: '' }] }];
+    const topics = topicsAt(5);
     void groups.commitWithoutMember('behind', topics);
     fixture.change(TRUNCATE);
     await fixture.time.advance(1_000);
     expect(await fixture.committed('behind')).toBe('3');
+  });
+
+  it('is not overwritten if it is lower, and its write is in flight when the group is read', async () => {
+    const fixture = await stoppedAtTruncation(0);
+    const groups = await fixture.groupsOf(fixture, 'g');
+    const topics = topicsAt(2);
+    void groups.commitWithoutMember('g', topics);
+    fixture.change(TRUNCATE);
+    await fixture.time.advance(1_000);
+    expect(await fixture.committed('g')).toBe('2');
+  });
+
+  it.each([1, 2])('is not overwritten if it is lower, and arrives right after read %i of the group', async (read) => {
+    const fixture = await stoppedAtTruncation(0);
+    const groups = await fixture.groupsOf(fixture, 'g');
+    const topics = topicsAt(2);
+    const latestGroups = groups.latestGroups.bind(groups);
+    let readCount = 0;
+    jest.spyOn(groups, 'latestGroups').mockImplementation((index) => {
+      if (index === groups.partitionFor('g') && (readCount += 1) === read)
+        void Promise.resolve().then(() => groups.commitWithoutMember('g', topics));
+      return latestGroups(index);
+    });
+    fixture.change(TRUNCATE);
+    await fixture.time.advance(1_000);
+    expect(await fixture.committed('g')).toBe('2');
+  });
+
+  it('moves back when the members of its group have left', async () => {
+    const fixture = await stoppedAtTruncation(0);
+    await fixture.member(fixture, 'g', 'join');
+    fixture.change(TRUNCATE);
+    await fixture.time.advance(500);
+    expect(await fixture.committed('g')).toBe('5note');
+    await fixture.member(fixture, 'g', 'leave');
+    await fixture.time.advance(200);
+    expect(await fixture.committed('g')).toBe('3');
+  });
+
+  it('stays after the members have left, if one has committed it since', async () => {
+    const fixture = await stoppedAtTruncation(0);
+    const groups = await fixture.groupsOf(fixture, 'g');
+    const generationId = await fixture.member(fixture, 'g', 'join');
+    fixture.change(TRUNCATE);
+    await fixture.time.advance(500);
+    const topics = topicsAt(4);
+    const request = { groupId: 'g', generationId, memberId: 'm', knowsMemberEpochs: true, topics };
+    await fixture.time.resolve(groups.commitOffsets(request));
+    await fixture.member(fixture, 'g', 'leave');
+    await fixture.time.advance(200);
+    expect(await fixture.committed('g')).toBe('4');
   });
 
   it.each([
@@ -111,7 +164,7 @@ describe('a group offset that races with a truncation', () => {
     const fixture = await stoppedAtTruncation(0);
     const groups = await fixture.groupsOf(fixture, groupId);
     const transaction = { producerId: producerId(7), producerEpoch: 0 };
-    const topics = [{ topic: TOPIC.name, partitions: [{ partition: 0, offset: at, leaderEpoch: -1, metadata: '' }] }];
+    const topics = topicsAt(at);
     const request = { groupId, generationId: -1, memberId: '', transaction, topics };
     await fixture.time.resolve(groups.commitTransactionOffsets(request, () => Promise.resolve('NONE')));
     fixture.change(TRUNCATE);
@@ -120,6 +173,37 @@ describe('a group offset that races with a truncation', () => {
     expect(await fixture.time.resolve(groups.endTransaction(groups.partitionFor(groupId), end, 1_000))).toBe('NONE');
     await fixture.time.advance(1_000);
     expect(await fixture.committed(groupId)).toBe(expected);
+  });
+});
+
+describe('a link coordinator that is too old to send the leader epoch', () => {
+  it('syncs no offset of a truncated partition, and completes no promotion until it is upgraded', async () => {
+    const fixture = await stoppedAtTruncation(0);
+    fixture.change(TRUNCATE);
+    const spies = [1, 2].map((id) => {
+      const { mirrorCoordinator } = fixture.broker(id).server;
+      const commitOffsets = mirrorCoordinator.commitOffsets.bind(mirrorCoordinator);
+      return jest.spyOn(mirrorCoordinator, 'commitOffsets').mockImplementation(({ groups, ...header }) =>
+        commitOffsets({
+          ...header,
+          // Protobuf reads the missing field as 0.
+          groups: groups.map((group) => ({
+            ...group,
+            offsets: group.offsets.map((each) => ({ ...each, leaderEpoch: 0 })),
+          })),
+        }),
+      );
+    });
+    fixture.hung.clear();
+    await fixture.commit(fixture.source, 'behind', 2);
+    fixture.promote();
+    const outcome = async () => {
+      await fixture.rounds(45);
+      return { offset: await fixture.committed('behind'), state: fixture.mirror()?.state };
+    };
+    expect(await outcome()).toEqual({ offset: '1', state: 'promoting' });
+    for (const spy of spies) spy.mockRestore();
+    expect(await outcome()).toEqual({ offset: '2', state: 'promoted' });
   });
 });
 

@@ -805,7 +805,7 @@ export type MirrorGroupOffsets_Offset = Message<"milena.broker.v1.MirrorGroupOff
 
   /**
    * The leader epoch in which the ends were read. If the partition was truncated later, the group gets
-   * FENCED_LEADER_EPOCH.
+   * FENCED_LEADER_EPOCH. An older sender omits it, which reads as 0 and so as earlier than any truncation.
    *
    * @generated from field: int32 leader_epoch = 10;
    */
