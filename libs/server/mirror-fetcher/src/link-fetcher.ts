@@ -72,11 +72,11 @@ export class LinkFetcher implements LinkContext {
   }
 
   get responseBytesMax(): number {
-    let running = 0;
-    for (const { isRunning } of this.#brokers.values()) running += Number(isRunning);
+    let busyCount = 0;
+    for (const { isBusy } of this.#brokers.values()) busyCount += Number(isBusy);
     const { bytesMax } = this.context.settings;
-    const share = Math.max(Math.min(SHARE_BYTES_MIN, bytesMax), bytesMax / running);
-    return Math.min(share, (this.link.settings.rateLimitBytesPerSecond || Infinity) / running);
+    const share = Math.max(Math.min(SHARE_BYTES_MIN, bytesMax), bytesMax / busyCount);
+    return Math.min(share, (this.link.settings.rateLimitBytesPerSecond || Infinity) / busyCount);
   }
 
   withBroker<T>(
@@ -136,7 +136,7 @@ export class LinkFetcher implements LinkContext {
     const isRefresh = nowMs >= this.#refreshedMs + METADATA_AGE_MS_MAX;
     if (isRefresh) {
       this.#refreshedMs = nowMs;
-      for (const [address, { isRunning }] of this.#brokers) if (!isRunning) this.#brokers.delete(address);
+      for (const [address, { isBusy }] of this.#brokers) if (!isBusy) this.#brokers.delete(address);
     }
     const partitions = [...this.#partitions.keys()].filter(({ source }) => isRefresh || source === undefined);
     this.#requestedMs = nowMs;

@@ -52,7 +52,8 @@ export class SourceBrokerFetcher {
     });
   }
 
-  get isRunning(): boolean {
+  /** Whether a fetch is in flight or scheduled. That ends when the fetcher has no partitions left. */
+  get isBusy(): boolean {
     return this.#task.isBusy;
   }
 

@@ -62,6 +62,7 @@ export class LedSharePartition {
   #writing: Promise<ErrorName> | undefined;
   #nextWrite: Promise<ErrorName> | undefined;
   readonly #writeRetry: BackgroundTask;
+  #isClosed = false;
 
   constructor(private readonly options: LedSharePartitionOptions) {
     const { clock, timers } = options.platform;
@@ -88,7 +89,7 @@ export class LedSharePartition {
     const isNew = startOffset < 0;
     const begins = isNew ? await firstOffset(partition, settings().beginsAt) : success(startOffset);
     if (!begins.ok) return begins.error.code;
-    if (this.#writeRetry.isClosed) return 'NOT_LEADER_OR_FOLLOWER';
+    if (this.#isClosed) return 'NOT_LEADER_OR_FOLLOWER';
     this.#stateEpoch = stateEpoch;
     const shared = new SharePartition({
       startOffset: begins.value,
@@ -167,6 +168,7 @@ export class LedSharePartition {
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#timer.close();
     this.#writeRetry.close();
     this.#reader.close();
@@ -179,7 +181,7 @@ export class LedSharePartition {
   }
 
   #serve(shared: SharePartition): ErrorName {
-    if (this.#writeRetry.isClosed) return 'NOT_LEADER_OR_FOLLOWER';
+    if (this.#isClosed) return 'NOT_LEADER_OR_FOLLOWER';
     this.#shared = shared;
     this.options.onFree();
     return 'NONE';
