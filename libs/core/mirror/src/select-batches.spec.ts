@@ -14,21 +14,30 @@ function batch(at: number, partitionLeaderEpoch: number, magic = 2): Buffer {
   return bytes;
 }
 
+function withValidCrc(bytes: Buffer): Buffer {
+  bytes.writeUInt32BE(crc32c(bytes.subarray(21)), 17);
+  return bytes;
+}
+
+function withLength(length: number): Buffer {
+  const bytes = batch(14, 4);
+  bytes.writeInt32BE(length, 8);
+  return bytes;
+}
+
 /** A batch at offset 14 with these attributes and this producer id, and a valid CRC. */
 function withAttributes(attributes: number, producerId = -1n): Buffer {
   const bytes = batch(14, 4);
   bytes.writeInt16BE(attributes, 21);
   bytes.writeBigInt64BE(producerId, 43);
-  bytes.writeUInt32BE(crc32c(bytes.subarray(21)), 17);
-  return bytes;
+  return withValidCrc(bytes);
 }
 
 const emptied = (bytes: Buffer) => emptyBatch(bytes, readBatchHeader(bytes));
 
 function withUnsafeTimestamp(bytes = batch(14, 4)): Buffer {
   bytes.writeBigInt64BE(2n ** 53n, 35);
-  bytes.writeUInt32BE(crc32c(bytes.subarray(21)), 17);
-  return bytes;
+  return withValidCrc(bytes);
 }
 
 const GZIP = 0x01;
@@ -49,22 +58,17 @@ describe('selectBatches', () => {
   it.each([
     ['higher epochs', [batch(14, 6), batch(16, 9), batch(18, 0)], { kind: 'higher-epoch', leaderEpoch: 9 }],
     ['a lower epoch', [batch(20, 3)], { kind: 'invalid', offset: 20 }],
-    ['an overlap', [batch(13, 4)], { kind: 'invalid', offset: 14 }],
+    ['an overlap', [batch(13, 4)], { kind: 'invalid', offset: 14, message: expect.stringContaining('overlaps') }],
     ['a short message of format v1', [batch(14, 4, 1).subarray(0, 34)], { kind: 'invalid', offset: 14 }],
     ['an intact batch with a timestamp of 2^53', [withUnsafeTimestamp()], { kind: 'invalid', offset: 14 }],
-    ['an empty batch with such a timestamp', [withUnsafeTimestamp(emptied(batch(14, 4)))], { kind: 'invalid' }],
+    ['an empty batch with a timestamp of 2^53', [withUnsafeTimestamp(emptied(batch(14, 4)))], { kind: 'invalid' }],
     ['a message of format v0', [batch(14, 4, 0)], { kind: 'invalid', offset: 14 }],
-    ['a batch that repeats the last offset', [batch(13, 4)], { message: expect.stringContaining('overlaps') }],
     ['a compressed marker', [withAttributes(CONTROL | GZIP)], { kind: 'invalid' }],
     ['a marker of producer -2', [withAttributes(CONTROL, -2n)], { kind: 'invalid' }],
     ['a transaction of producer -2', [withAttributes(TRANSACTIONAL, -2n)], { kind: 'invalid' }],
     ['a timestamp of 2^53 with a wrong CRC', [withUnsafeTimestamp().fill(0, 17, 21)], { kind: 'corrupt' }],
     ['a timestamp of 2^53 in an incomplete batch', [withUnsafeTimestamp().subarray(0, -1)], { kind: 'corrupt' }],
-    [
-      'a length below that of a header',
-      [batch(14, 4).fill(0, 8, 21).fill(9, 11, 12).fill(2, 16, 17)],
-      { kind: 'corrupt' },
-    ],
+    ['a length below that of a header, with the CRC of no bytes', [withLength(9).fill(0, 17, 21)], { kind: 'corrupt' }],
     ['an unknown format', [batch(14, 4, 77)], { kind: 'corrupt' }],
   ])('stops before %s', (_name, rest, obstacle) => {
     expect(selectBatches(Buffer.concat([FIRST, ...rest]), LOG)).toMatchObject({ bytes: FIRST.length, obstacle });

@@ -10,7 +10,11 @@ it.each([
     expect.stringContaining('*-dlq is not a valid regular expression'),
   ],
   ['a glob, with advice', { include: ['*'], exclude: [] }, expect.stringContaining("write '.*'")],
-  ['an open group', { include: ['(a'], exclude: [] }, expect.not.stringContaining("write '.*'")],
+  [
+    'an open group, without advice',
+    { include: ['(a'], exclude: [] },
+    expect.stringMatching(/\(a is not a valid(?!.*write)/),
+  ],
   ['1,000 names', { include: names(500), exclude: names(500) }, expect.stringContaining('too large together')],
 ])('checks a selector with %s', (_, selector, problem) => {
   expect(selectorProblem(selector)).toEqual(problem);

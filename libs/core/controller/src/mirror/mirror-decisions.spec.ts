@@ -150,10 +150,10 @@ describe('a request with several items', () => {
   });
 
   it.each([
-    [times(MIRROR_SYNC_TOPICS_MAX, (index) => `t${index}`), 'ok'],
-    [times(MIRROR_SYNC_TOPICS_MAX + 1, (index) => `t${index}`), 'INVALID_REQUEST'],
-    [['t', 't'], 'INVALID_REQUEST'],
-  ])('to sync topics has a limit, and no duplicates (%#)', (names, code) => {
+    ['the most topics', times(MIRROR_SYNC_TOPICS_MAX, (index) => `t${index}`), 'ok'],
+    ['one topic too many', times(MIRROR_SYNC_TOPICS_MAX + 1, (index) => `t${index}`), 'INVALID_REQUEST'],
+    ['a duplicate', ['t', 't'], 'INVALID_REQUEST'],
+  ])('to sync topics is checked with %s', (_name, names, code) => {
     expect(codeOf(new Cluster().sync(names).respond(undefined).result)).toBe(code);
   });
 
@@ -195,7 +195,7 @@ describe('a change of a link that needs two batches', () => {
     expect([cluster.states, second.next]).toEqual([Array(3).fill('failed-over'), undefined]);
   });
 
-  it('fails if the state of the link has changed between the parts', () => {
+  it('fails in the second part if the link is not in the state that the first part has written', () => {
     const cluster = large();
     const { next } = cluster.change(FAILOVER);
     expect(codeOf(cluster.commit(next!(cluster.image)).result)).toBe('INVALID_UPDATE_VERSION');
@@ -233,7 +233,7 @@ describe('unfinishedLinkRecords', () => {
     expect(cluster.states).toEqual([state, expected]);
   });
 
-  it('passes over a link that is finished', () => {
+  it('skips a link whose topics already have its state', () => {
     const cluster = new Cluster('pause prod', 'link later', 'sync later t 1');
     cluster.append([{ type: 'MirrorLinkRecord', ...cluster.image.mirrorLinkByName('later')!, state: 'paused' }]);
     expect(unfinishedLinkRecords(cluster.image, 0)).toMatchObject([{ state: 'paused' }]);

@@ -24,6 +24,10 @@ type Words = readonly string[];
 type Command = (scenario: Scenario, target: string, words: Words) => Result<null>;
 
 const WALL_MS = 1_000;
+const STOP_REASONS: Readonly<Record<string, 'source-truncated' | 'tombstones-expired'>> = {
+  truncated: 'source-truncated',
+  expired: 'tombstones-expired',
+};
 
 /**
  * The transcript commands of mirror topics. A link's name is also its id. `link-version=` and `version=` are what the
@@ -189,8 +193,7 @@ function eventOf(word = ''): MirrorPartitionEvent {
   if (kind === 'missed') return { kind, startOffset, endOffset };
   if (kind === 'cutover') return { kind, stableOffset: startOffset, endOffset };
   if (kind === 'checkpoint') return { kind, checkpoint: { atMs: startOffset, offset: endOffset, isAccepted: false } };
-  const reason =
-    kind === 'truncated' ? 'source-truncated' : kind === 'expired' ? 'tombstones-expired' : 'invalid-batch';
+  const reason = STOP_REASONS[kind ?? ''] ?? 'invalid-batch';
   return { kind: 'stop', stop: { reason, offset: startOffset, endOffset, message: '' } };
 }
 

@@ -11,7 +11,7 @@ it.each([
   ['a batch that ends at the high watermark, in the epoch of the leader', batch(9, 3), true],
   ['a batch that ends above the high watermark', batch(10, 3), false],
   ['a batch with a higher epoch', batch(9, 4), false],
-  ['only the header of such a batch', batch(9, 4).subarray(0, BATCH_HEADER_BYTES), false],
+  ['only the header of a batch with a higher epoch', batch(9, 4).subarray(0, BATCH_HEADER_BYTES), false],
   ['a header that is cut off', batch(9, 4).subarray(0, BATCH_HEADER_BYTES - 1), true],
   ['a malformed batch', Buffer.alloc(100, 0xff), true],
 ])('committedPrefix decides on %s', (_name, second, isRetained) => {

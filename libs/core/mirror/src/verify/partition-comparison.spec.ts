@@ -193,15 +193,31 @@ describe('PartitionComparison', () => {
     expect(comparing(options).needsRecords({ source, mirror })).toBe(expected);
   });
 
-  it('reports skipped offsets only of a compacted topic, joins adjacent ranges of a kind, and retains 100', () => {
-    const compacted = comparing();
-    const plain = comparing({ isCompacted: false });
-    for (const each of [compacted, plain]) each.addSkipped(0, 2);
-    compacted.add({ source: A, mirror: batch(2, 'a=2 b=1') }, NO_RECORDS);
-    compacted.addSkipped(4, 4);
-    for (let at = 10; at < 1_000; at += 2) compacted.addSkipped(at, at + 1);
-    expect([plain.differences, compacted.differences.length]).toEqual([[], 100]);
-    expect(compacted.differences.slice(0, 3).map(({ startOffset }) => startOffset)).toEqual([0, 2, 10]);
+  it.each([
+    [true, [{ kind: 'missing', startOffset: 0, endOffset: 2 }]],
+    [false, []],
+  ])('reports skipped offsets only of a compacted topic (compacted: %s)', (isCompacted, expected) => {
+    const comparison = comparing({ isCompacted });
+    comparison.addSkipped(0, 2);
+    comparison.addSkipped(4, 4);
+    expect(comparison.differences).toEqual(expected);
+  });
+
+  it('joins adjacent differences only if they are of one kind', () => {
+    const comparison = comparing();
+    comparison.addSkipped(0, 1);
+    comparison.addSkipped(1, 2);
+    comparison.add({ source: A, mirror: batch(2, 'a=2 b=1') }, NO_RECORDS);
+    expect(comparison.differences).toEqual([
+      { kind: 'missing', startOffset: 0, endOffset: 2 },
+      { kind: 'different', startOffset: 2, endOffset: 3 },
+    ]);
+  });
+
+  it('retains at most 100 differences', () => {
+    const comparison = comparing();
+    for (let at = 0; at < 1_000; at += 2) comparison.addSkipped(at, at + 1);
+    expect(comparison.differences).toHaveLength(100);
   });
 
   it('reports a record as missing at once if 50,000 are unresolved', () => {

@@ -199,7 +199,7 @@ describe('the upload source of a log', () => {
     await expect(rebuilt).rejects.toThrow(ScanInterrupted);
   });
 
-  it('may end at the bound', async () => {
+  it('may end exactly at the highest offset that the caller allows', async () => {
     expect(valueOf(await threeSegments().tiering.uploadSource(at(10), at(20)))).toMatchObject({ endOffset: 20 });
   });
 
@@ -294,7 +294,7 @@ describe('a tiered log', () => {
     ['starts later', remote(20, 1, 14), 10],
     ['ends before its first record', remote(8, 0, 2), 10],
     ['has other records', remote(20, 0, 2), 10],
-  ])('that has missed the first upload, of a remote log that %s, chooses its start', (_name, state, start) => {
+  ])('takes its start offset only from a remote log that continues into it: one that %s', (_name, state, start) => {
     const log = threeSegments(createMemoryDisk(), { isTiered: false });
     valueOf(log.deleteRecordsBefore(at(10)));
     log.tiering.enable(state);
@@ -399,7 +399,7 @@ describe('a tiered log', () => {
     expect([log.isTiered, log.logStartOffset]).toEqual([false, 10]);
   });
 
-  it('closes its active segment like any other, because the store may not confirm it', async () => {
+  it('writes a producer snapshot when it rolls for a deletion, because the store may not confirm the segment', async () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 1);
@@ -431,8 +431,8 @@ describe('a tiered log', () => {
   it.each([
     ['is truncated', (log: PartitionLog) => log.truncateTo(at(22))],
     ['is closed', (log: PartitionLog) => log.abandon()],
-    ['has deleted them otherwise', (log: PartitionLog) => log.deleteRecordsBefore(at(10))],
-    ['has deleted more', (log: PartitionLog) => log.deleteRecordsBefore(at(20))],
+    ['has lost the segment to DeleteRecords', (log: PartitionLog) => log.deleteRecordsBefore(at(10))],
+    ['has lost a later segment to DeleteRecords too', (log: PartitionLog) => log.deleteRecordsBefore(at(20))],
     ['no longer agrees with the remote log', (_log: PartitionLog, uploaded: { end: number }) => (uploaded.end = 0)],
   ])('deletes no segment if it %s before the producer state is durable', async (_name, change) => {
     const disk = createMemoryDisk();
@@ -532,7 +532,7 @@ describe('a restart at the remote end', () => {
     await expect(log.tiering.restartAt(await base())).resolves.toBeUndefined();
   });
 
-  it('is undone if the log is closed before it is durable', async () => {
+  it('leaves an empty log if the log is closed before the restart is durable', async () => {
     const disk = createMemoryDisk();
     const log = threeSegments(disk);
     const point = { ...(await base()), quarantinesSegments: true };

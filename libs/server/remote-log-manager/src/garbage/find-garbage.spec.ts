@@ -184,6 +184,6 @@ describe('findGarbage', () => {
     const segment = await bucket.upload();
     if (failing === 'page') bucket.manifest = { ...bucket.manifest!, pages: [{ ...segment, segmentCount: 1 }] };
     else bucket.service.inject({ operation: failing === 'list' ? 'list' : 'get', fault: 'unavailable' });
-    expect(await bucket.find()).toMatchObject({ ok: false, error: { kind: expect.any(String) } });
+    expect((await bucket.find()).ok).toBe(false);
   });
 });

@@ -34,6 +34,7 @@ describe('the leader of a mirror partition', () => {
     const writes = [former.append(sourceBatch(1, 10)), former.restartAt(offset(5)), former.followLogStart(offset(1))];
     expect(writes).toMatchObject(Array(3).fill({ error: { code: 'NOT_LEADER_OR_FOLLOWER' } }));
     expect(former.blocker).toBe('not-leader');
+    // A repeated notification of the same role must not begin the leadership again.
     topic.broker(1).server.replicas().mirrors.roleChanged(replicaOn(topic, 1));
     await topic.makeWritable();
     expect(events).toEqual(['began 10', 'ended 10', 'began 11', 'ended 11']);

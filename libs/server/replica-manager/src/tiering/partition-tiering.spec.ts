@@ -356,6 +356,8 @@ describe('retention of a tiered partition', () => {
     await brokers.configure('remote.storage.enable', 'false');
     await brokers.commitEmpty(4);
     expect(replicaOn(brokers, 1).tiering.remoteLog).toBeUndefined();
+    brokers.pretend({ startOffset: offset(9), endOffset: offset(9) });
+    expect(replicaOn(brokers, 1).tiering.remoteLog).toMatchObject({ endOffset: 9 });
     brokers.kill(1);
     await brokers.commitEmpty(9);
     expect(replicaOn(brokers, 2).tiering.remoteLog).toBeUndefined();

@@ -52,7 +52,7 @@ describe('a new replica of a tiered partition', () => {
     [{}, 0],
     [NO_LOCAL_RETENTION, 3],
   ])('without follower.fetch.last.tiered.offset.enable and with %j starts at %d', async (config, start) => {
-    const brokers = await withUpload(config, { config: { 'follower.fetch.last.tiered.offset.enable': 'false' } });
+    const brokers = await withUpload(config, FULL_COPY);
     await brokers.reassign([1, 2, 3]);
     expect([brokers.partition.isr, brokers.offsets(3)]).toEqual([
       [1, 2, 3],
@@ -63,7 +63,13 @@ describe('a new replica of a tiered partition', () => {
   it.each([
     ['the local start of the leader', FULL_COPY, false, 3, ['point 3']],
     ['the remote end', TAIL_ONLY, false, 4, ['point Infinity', 'has 0..4']],
-    ['the local start of the leader if the store has lost segments', TAIL_ONLY, true, 3, expect.anything()],
+    [
+      'the local start of the leader if the store has lost segments',
+      TAIL_ONLY,
+      true,
+      3,
+      ['point Infinity', 'has 0..4', 'point Infinity', 'has 3..4', 'point 3'],
+    ],
   ])('starts at %s', async (_name, options, isLost, start, requests) => {
     const brokers = await withTwoUploads(options);
     brokers.store.hasLostSegments = isLost;
@@ -391,7 +397,7 @@ describe('a lost transaction marker', () => {
     expect([replicaOn(brokers, 2).role, brokers.downloads.length]).toEqual(['leader', 2]);
   });
 
-  it('does not cost a leader its epochs if the last index is lost too', async () => {
+  it('does not make a leader replace its leader epochs if the last index is lost too', async () => {
     const brokers = await withTransaction();
     brokers.kill(1);
     await brokers.commit({ endOffset: offset(5) });
