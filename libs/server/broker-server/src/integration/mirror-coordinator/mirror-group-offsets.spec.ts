@@ -94,24 +94,22 @@ describe('a group offset that races with a truncation', () => {
     expect(await fixture.committed('g')).toBe('3');
   });
 
-  it('moves back if its write was in flight', async () => {
+  it.each([
+    ['moves back', 'behind', 5, '3'],
+    ['is not overwritten', 'g', 2, '2'],
+  ])('%s if its write is in flight (group %s, offset %i)', async (_name, groupId, at, expected) => {
     const fixture = await stoppedAtTruncation(0);
-    const groups = await fixture.groupsOf(fixture, 'behind');
-    const topics = topicsAt(5);
-    void groups.commitWithoutMember('behind', topics);
+    const groups = await fixture.groupsOf(fixture, groupId);
+    const before = await fixture.committed(groupId);
+    fixture.network.block('host1', 'host2');
+    fixture.network.block('host2', 'host1');
+    void groups.commitWithoutMember(groupId, topicsAt(at));
     fixture.change(TRUNCATE);
-    await fixture.time.advance(1_000);
-    expect(await fixture.committed('behind')).toBe('3');
-  });
-
-  it('is not overwritten if it is lower, and its write is in flight when the group is read', async () => {
-    const fixture = await stoppedAtTruncation(0);
-    const groups = await fixture.groupsOf(fixture, 'g');
-    const topics = topicsAt(2);
-    void groups.commitWithoutMember('g', topics);
-    fixture.change(TRUNCATE);
-    await fixture.time.advance(1_000);
-    expect(await fixture.committed('g')).toBe('2');
+    await fixture.time.advance(200);
+    expect(await fixture.committed(groupId)).toBe(before);
+    fixture.network.healAll();
+    await fixture.time.advance(3_000);
+    expect(await fixture.committed(groupId)).toBe(expected);
   });
 
   it.each([1, 2])('is not overwritten if it is lower, and arrives right after read %i of the group', async (read) => {
