@@ -16,6 +16,8 @@ export interface VirtualTime {
   readonly timers: Timers;
   /** Milliseconds since the start; may be fractional. */
   nowMs(): number;
+  /** Moves only the wall clock, as NTP or an operator does. A negative `ms` sets it back. */
+  shiftWallClock(ms: number): void;
   /**
    * Schedules `run` for exactly `atMs` (now, if that is in the past). Unlike with `timers.after`, neither the time nor the
    * order depends on when the call is made: these events run before timers of the same time, lowest `rank` first.
@@ -60,7 +62,7 @@ function microtasksDrained(): Promise<void> {
 
 class HeapTime implements VirtualTime {
   readonly #heap = new EventHeap();
-  readonly #startMs: number;
+  #startMs: number;
   #nowMs = 0;
   #sequence = 0;
   #running = false;
@@ -83,6 +85,10 @@ class HeapTime implements VirtualTime {
       return { cancel: () => void (event.run = undefined) };
     },
   };
+
+  shiftWallClock(ms: number): void {
+    this.#startMs += ms;
+  }
 
   nowMs(): number {
     return this.#nowMs;

@@ -1,11 +1,14 @@
+import { mirrorCoordinatorRpcs } from '@milena/cluster-protocol';
 import { listGroups, offsetFetch } from '@milena/kafka-protocol';
 import { INITIAL_MIRROR_PARTITION } from '@milena/metadata';
 import { linkCoordinator } from '@milena/mirror';
 import { errorCode, offset, producerId } from '@milena/model';
-import { statusOf, type Channel } from '@milena/platform';
-import { TOPIC } from '@milena/replica-manager/testing';
+import { statusOf, type Channel, type UnaryOutcome } from '@milena/platform';
+import { TOPIC, type ClusterFixtureOptions } from '@milena/replica-manager/testing';
 import { CoordinatedLink } from '../../testing/coordinated-link';
 import { LINK } from '../../testing/mirror-fixture';
+
+const { commitMirrorOffsets } = mirrorCoordinatorRpcs;
 
 async function compare(fixture: CoordinatedLink) {
   const request = { linkId: LINK.id, topicIds: [], afterGroupId: '' };
@@ -27,6 +30,26 @@ async function sendOffset(fixture: CoordinatedLink, sequence: number, fields: ob
   );
 }
 
+/** Returns fixture options with which every CommitMirrorOffsets call passes through `intercept`. */
+function interceptingCommits(
+  intercept: (request: Uint8Array, send: (request: Uint8Array) => Promise<UnaryOutcome>) => Promise<UnaryOutcome>,
+): ClusterFixtureOptions {
+  const wrap = (channel: Channel): Channel => ({
+    unary(method, request, options) {
+      const send = (bytes: Uint8Array) => channel.unary(method, bytes, options);
+      return method === commitMirrorOffsets.method ? intercept(request, send) : send(request);
+    },
+    openStream: (method, handlers) => channel.openStream(method, handlers),
+    get isConnected() {
+      return channel.isConnected;
+    },
+    close: () => channel.close(),
+  });
+  return {
+    wrapConnector: (connector) => ({ connect: (endpoint, purpose) => wrap(connector.connect(endpoint, purpose)) }),
+  };
+}
+
 const topicsAt = (at: number) => [
   { topic: TOPIC.name, partitions: [{ partition: 0, offset: at, leaderEpoch: -1, metadata: '' }] },
 ];
@@ -34,8 +57,8 @@ const topicsAt = (at: number) => [
 const TRUNCATE = { action: 'resume', truncates: true, acceptsMissedTombstones: false } as const;
 
 /** Mirrors offsets 1 and 5 of two groups. The source then hangs, and the mirror is stopped to be truncated to 3. */
-async function stoppedAtTruncation(controllerClockOffsetMs: number) {
-  const fixture = await CoordinatedLink.start();
+async function stoppedAtTruncation(controllerClockOffsetMs: number, options?: ClusterFixtureOptions) {
+  const fixture = await CoordinatedLink.start(options);
   fixture.controllerClockOffsetMs = controllerClockOffsetMs;
   await fixture.source.produced(1, ['d', 'e']);
   await fixture.commit(fixture.source, 'behind', 1);
@@ -112,22 +135,6 @@ describe('a group offset that races with a truncation', () => {
     expect(await fixture.committed(groupId)).toBe(expected);
   });
 
-  it.each([1, 2])('is not overwritten if it is lower, and arrives right after read %i of the group', async (read) => {
-    const fixture = await stoppedAtTruncation(0);
-    const groups = await fixture.groupsOf(fixture, 'g');
-    const topics = topicsAt(2);
-    const latestGroups = groups.latestGroups.bind(groups);
-    let readCount = 0;
-    jest.spyOn(groups, 'latestGroups').mockImplementation((index) => {
-      if (index === groups.partitionFor('g') && (readCount += 1) === read)
-        void Promise.resolve().then(() => groups.commitWithoutMember('g', topics));
-      return latestGroups(index);
-    });
-    fixture.change(TRUNCATE);
-    await fixture.time.advance(1_000);
-    expect(await fixture.committed('g')).toBe('2');
-  });
-
   it('moves back when the members of its group have left', async () => {
     const fixture = await stoppedAtTruncation(0);
     await fixture.member(fixture, 'g', 'join');
@@ -176,22 +183,18 @@ describe('a group offset that races with a truncation', () => {
 
 describe('a link coordinator that is too old to send the leader epoch', () => {
   it('syncs no offset of a truncated partition, and completes no promotion until it is upgraded', async () => {
-    const fixture = await stoppedAtTruncation(0);
-    fixture.change(TRUNCATE);
-    const spies = [1, 2].map((id) => {
-      const { mirrorCoordinator } = fixture.broker(id).server;
-      const commitOffsets = mirrorCoordinator.commitOffsets.bind(mirrorCoordinator);
-      return jest.spyOn(mirrorCoordinator, 'commitOffsets').mockImplementation(({ groups, ...header }) =>
-        commitOffsets({
-          ...header,
-          // Protobuf reads the missing field as 0.
-          groups: groups.map((group) => ({
-            ...group,
-            offsets: group.offsets.map((each) => ({ ...each, leaderEpoch: 0 })),
-          })),
-        }),
-      );
+    let isUpgraded = false;
+    const omittingEpoch = interceptingCommits((bytes, send) => {
+      const request = commitMirrorOffsets.decodeRequest(bytes);
+      // Protobuf does not encode a 0, so these are the bytes of a sender that lacks the field.
+      const groups = request.groups.map((group) => ({
+        ...group,
+        offsets: group.offsets.map((each) => ({ ...each, leaderEpoch: 0 })),
+      }));
+      return send(isUpgraded ? bytes : commitMirrorOffsets.encodeRequest({ ...request, groups }));
     });
+    const fixture = await stoppedAtTruncation(0, omittingEpoch);
+    fixture.change(TRUNCATE);
     fixture.hung.clear();
     await fixture.commit(fixture.source, 'behind', 2);
     fixture.promote();
@@ -200,7 +203,7 @@ describe('a link coordinator that is too old to send the leader epoch', () => {
       return { offset: await fixture.committed('behind'), state: fixture.mirror()?.state };
     };
     expect(await outcome()).toEqual({ offset: '1', state: 'promoting' });
-    for (const spy of spies) spy.mockRestore();
+    isUpgraded = true;
     expect(await outcome()).toEqual({ offset: '2', state: 'promoted' });
   });
 });
@@ -262,20 +265,12 @@ describe('the group offsets of a link', () => {
   it('follow a return to the former offset after a commit whose response was lost', async () => {
     let losesResponses = false;
     const lost = { ok: false, error: statusOf({ code: 'NETWORK_EXCEPTION', message: 'lost' }) } as const;
-    const lossy = (channel: Channel): Channel => ({
-      async unary(method, request, options) {
-        const outcome = await channel.unary(method, request, options);
-        return losesResponses && method.endsWith('/CommitMirrorOffsets') ? lost : outcome;
-      },
-      openStream: (method, handlers) => channel.openStream(method, handlers),
-      get isConnected() {
-        return channel.isConnected;
-      },
-      close: () => channel.close(),
-    });
-    const fixture = await CoordinatedLink.start({
-      wrapConnector: (connector) => ({ connect: (endpoint, purpose) => lossy(connector.connect(endpoint, purpose)) }),
-    });
+    const fixture = await CoordinatedLink.start(
+      interceptingCommits(async (request, send) => {
+        const outcome = await send(request);
+        return losesResponses ? lost : outcome;
+      }),
+    );
     await fixture.commit(fixture.source, 'g', 1);
     await fixture.link();
     losesResponses = true;

@@ -1,4 +1,3 @@
-import { timestampMs } from '@milena/model';
 import { ID, TransactionCoordinatorFixture } from '../../testing/transaction-coordinator-fixture';
 
 async function setUp(...ids: readonly number[]): Promise<TransactionCoordinatorFixture> {
@@ -168,10 +167,8 @@ describe('a transaction with a timeout of 60 s, if the wall clock is set back by
     const brokers = await setUp(1);
     const producer = await brokers.initialize();
     await brokers.write(1, 'a', producer);
-    const { clock } = brokers.time;
-    const { wallMs } = clock;
-    const setBack = jest.spyOn(clock, 'wallMs').mockImplementation(() => timestampMs(wallMs() - 3_600_000));
-    return { brokers, producer, correctClock: () => setBack.mockRestore() };
+    brokers.time.shiftWallClock(-3_600_000);
+    return { brokers, producer };
   }
 
   test('is aborted in time', async () => {
@@ -189,9 +186,9 @@ describe('a transaction with a timeout of 60 s, if the wall clock is set back by
   });
 
   test('is not aborted early when the clock is corrected', async () => {
-    const { brokers, producer, correctClock } = await opened();
+    const { brokers, producer } = await opened();
     await brokers.time.advance(20_000);
-    correctClock();
+    brokers.time.shiftWallClock(3_600_000);
     await brokers.time.advance(20_000);
     expect(await brokers.end(producer, 'commit')).toMatchObject({ error: 'NONE' });
   });
