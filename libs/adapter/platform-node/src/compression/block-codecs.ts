@@ -7,6 +7,7 @@ import { snappyBlocks, snappyBlockSize } from './snappy-blocks';
 interface BlockCodec {
   /** Splits the input into blocks to decompress one by one, or returns why it is rejected. */
   split(bytes: Buffer, bytesMax: number): readonly Buffer[] | DecompressionFailure;
+  /** The result is copied at once, so it may be a view of memory that the next call overwrites. */
   openSync(block: Buffer): unknown;
   open(block: Buffer): Promise<unknown>;
   readonly compress: Codec['compress'];

@@ -1,12 +1,4 @@
-/** The part of the global that this file uses. TypeScript declares it only for browsers. */
-declare const WebAssembly: {
-  Memory: new (pages: { initial: number; maximum: number }) => { buffer: ArrayBuffer };
-  Module: new (bytes: Uint8Array) => object;
-  Instance: new (
-    module: object,
-    imports: object,
-  ) => { exports: { decompress(from: number, to: number, history: number, out: number, outEnd: number): number } };
-};
+import { instantiateDecoder } from './instantiate-decoder';
 
 /** `lz4-block.wat`, compiled, in base64. */
 export const LZ4_BLOCK_MODULE =
@@ -20,7 +12,7 @@ const BLOCK_BYTES_MAX = 4 * 1024 * 1024;
 /** The memory holds the history, the output and the input. The last two have a spare page for the module's wide copies. */
 const OUTPUT = HISTORY_BYTES;
 const INPUT = OUTPUT + BLOCK_BYTES_MAX + PAGE_BYTES;
-const PAGES = (INPUT + BLOCK_BYTES_MAX) / PAGE_BYTES + 1;
+const MEMORY_BYTES = INPUT + BLOCK_BYTES_MAX + PAGE_BYTES;
 
 /**
  * Decompresses a raw LZ4 block. `block.length` and `bytesMax` must not exceed 4 MiB. `history` is the content before a
@@ -31,10 +23,7 @@ export type Lz4BlockDecoder = (block: Buffer, bytesMax: number, history?: Buffer
 
 /** Creates a decoder in WebAssembly, with 8 MiB of memory of which it touches only what the blocks need. */
 export function createLz4BlockDecoder(): Lz4BlockDecoder {
-  const memory = new WebAssembly.Memory({ initial: PAGES, maximum: PAGES });
-  const compiled = new WebAssembly.Module(Buffer.from(LZ4_BLOCK_MODULE, 'base64'));
-  const { decompress } = new WebAssembly.Instance(compiled, { host: { memory } }).exports;
-  const bytes = Buffer.from(memory.buffer);
+  const { bytes, decompress } = instantiateDecoder(LZ4_BLOCK_MODULE, MEMORY_BYTES);
   return (block, bytesMax, history) => {
     const recent = history?.subarray(-HISTORY_BYTES);
     const start = OUTPUT - (recent?.length ?? 0);

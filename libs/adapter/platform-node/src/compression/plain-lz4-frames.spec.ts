@@ -1,9 +1,13 @@
 import fc from 'fast-check';
-import { compressFrameSync, compressSync, decompressFrameSync, uncompressSync } from 'lz4-napi';
+import { compressFrameSync, compressSync, decompressFrameSync } from 'lz4-napi';
 import { lz4Codec } from './block-codecs';
 import type { Codec } from './codec';
+import { createLz4BlockDecoder } from './lz4-block-decoder';
 import { withPlainLz4Frames } from './plain-lz4-frames';
 
+declare const FUZZ_RUNS: number;
+
+const decodeBlock = createLz4BlockDecoder();
 const TEXT = Buffer.from(Array.from({ length: 20_000 }, (_, index) => `${index % 97} is a number; `).join(''));
 const BLOCK_BYTES = 64 * 1024;
 
@@ -18,12 +22,11 @@ const frameOf = (...blocks: Buffer[]) =>
   Buffer.concat([Buffer.from('04224d18604082', 'hex'), ...blocks, Buffer.alloc(4)]);
 
 function setUp() {
-  const calls = { frames: 0, allowedBytes: 0 };
+  const calls = { frames: 0 };
   const unused = () => Promise.reject(new Error('not called'));
   const openSync = (frame: Buffer) => ((calls.frames += 1), decompressFrameSync(frame));
   const frames = lz4Codec({ openSync, open: unused, compress: unused, release() {} });
-  const openSizedBlock = (sized: Buffer) => ((calls.allowedBytes = sized.readUInt32LE()), uncompressSync(sized));
-  const blocks = withPlainLz4Frames(frames, { openSizedBlock, release() {} });
+  const blocks = withPlainLz4Frames(frames, decodeBlock);
   const output = Buffer.alloc(TEXT.length + 1);
   const run = (codec: Codec, frame: Buffer, bytesMax = TEXT.length) => {
     const outcome = codec.decompressInto(frame, output, bytesMax);
@@ -42,16 +45,6 @@ describe('withPlainLz4Frames', () => {
     );
     expect(run(blocks, frame, 71_000)).toBe(TEXT.toString('latin1', 0, 71_000));
     expect(run(blocks, frame, 70_999)).toBe('too large');
-    expect(calls.frames).toBe(0);
-  });
-
-  it('allows little output for small blocks, and still decompresses a large one after them', () => {
-    const { calls, blocks, run } = setUp();
-    const small = frameOf(compressed(TEXT.subarray(0, 2000)));
-    for (let count = 0; count < 1000; count += 1) run(blocks, small);
-    expect(calls.allowedBytes).toBe(4000);
-    const large = frameOf(compressed(TEXT.subarray(0, BLOCK_BYTES)));
-    expect(run(blocks, large)).toBe(TEXT.toString('latin1', 0, BLOCK_BYTES));
     expect(calls.frames).toBe(0);
   });
 
@@ -86,7 +79,7 @@ describe('withPlainLz4Frames', () => {
         for (const [at, byte] of mutations) mutated[at] = byte;
         expect(run(blocks, mutated)).toBe(run(frames, mutated));
       }),
-      { numRuns: 2000 },
+      { numRuns: FUZZ_RUNS },
     );
   });
 });

@@ -1,75 +1,38 @@
 import type { Codec, DecompressInto } from './codec';
+import type { Lz4BlockDecoder } from './lz4-block-decoder';
 import { lz4FrameBound, PLAIN_BLOCK_BYTES_MAX, PLAIN_HEADER, UNCOMPRESSED_BLOCK_FLAG } from './lz4-frame';
 
 const LENGTH_BYTES = 4;
 
-export interface Lz4BlockLibrary {
-  /** Decompresses a raw block that follows its maximum output size (uint32, little-endian). Throws if it is corrupt. */
-  readonly openSizedBlock: (block: Buffer) => Buffer;
-  readonly release: (content: Buffer) => void;
-}
-
 /**
- * Returns a function that decompresses one block. The library allocates and clears as much output as it is allowed to
- * write, and most blocks need a fraction of 64 KiB. The first attempt therefore allows what recent blocks have needed.
+ * Makes `codec` pass the blocks of plain frames (`PLAIN_HEADER`) to `decodeBlock`, which allocates no buffer. The codec's
+ * own frame decoder allocates several per frame, and is only needed for frames with checksums or linked blocks.
  */
-function blockDecoder({ openSizedBlock }: Lz4BlockLibrary): (block: Buffer) => Buffer {
-  const sized = Buffer.allocUnsafeSlow(LENGTH_BYTES + PLAIN_BLOCK_BYTES_MAX);
-  let expectedBytes = PLAIN_BLOCK_BYTES_MAX;
-  const open = (input: Buffer, outputBytes: number): Buffer => {
-    sized.writeUInt32LE(outputBytes);
-    const content = openSizedBlock(input);
-    // Shrink slowly, because a failed attempt costs as much as clearing 64 KiB ten times.
-    expectedBytes = Math.min(PLAIN_BLOCK_BYTES_MAX, Math.max(2 * content.length, expectedBytes - (expectedBytes >> 8)));
-    return content;
-  };
-  return (block) => {
-    sized.set(block, LENGTH_BYTES);
-    const input = sized.subarray(0, LENGTH_BYTES + block.length);
-    try {
-      return open(input, expectedBytes);
-    } catch {
-      return open(input, PLAIN_BLOCK_BYTES_MAX);
-    }
-  };
-}
-
-/**
- * Makes `codec` pass the blocks of plain frames to the library's block decoder. Its frame decoder allocates, clears and
- * grows several buffers per frame, and is only needed for frames with checksums or linked blocks.
- */
-export function withPlainLz4Frames(codec: Codec, library: Lz4BlockLibrary): Codec {
-  const openBlock = blockDecoder(library);
+export function withPlainLz4Frames(codec: Codec, decodeBlock: Lz4BlockDecoder): Codec {
   const decompressBlocks: DecompressInto = (frame, output, bytesMax) => {
     let length = 0;
     for (let position = PLAIN_HEADER.length; position < frame.length - LENGTH_BYTES;) {
       const word = frame.readUInt32LE(position);
       const start = position + LENGTH_BYTES;
       position = start + (word % UNCOMPRESSED_BLOCK_FLAG);
-      if (position === start || position - start > PLAIN_BLOCK_BYTES_MAX) return 'corrupt';
+      if (position - start > PLAIN_BLOCK_BYTES_MAX) return 'corrupt';
       const block = frame.subarray(start, position);
-      const isStored = word >= UNCOMPRESSED_BLOCK_FLAG;
-      const content = isStored ? block : openBlock(block);
+      const content = word >= UNCOMPRESSED_BLOCK_FLAG ? block : decodeBlock(block, PLAIN_BLOCK_BYTES_MAX);
       // Some decoders take an empty block for the end of the frame.
-      if (content.length === 0) return 'corrupt';
+      if (content === undefined || content.length === 0) return 'corrupt';
       if (length + content.length > bytesMax) return 'too large';
-      length += content.copy(output, length);
-      if (!isStored) library.release(content);
+      output.set(content, length);
+      length += content.length;
     }
     return length;
   };
   return {
     ...codec,
     decompressInto(frame, output, bytesMax) {
-      if (PLAIN_HEADER.every((byte, at) => frame[at] === byte) && lz4FrameBound(frame) !== undefined) {
-        try {
-          const outcome = decompressBlocks(frame, output, bytesMax);
-          if (outcome !== 'corrupt') return outcome;
-        } catch {
-          // The frame decoder has the last word on every frame that is not plainly valid.
-        }
-      }
-      return codec.decompressInto(frame, output, bytesMax);
+      const isPlain = PLAIN_HEADER.every((byte, at) => frame[at] === byte) && lz4FrameBound(frame) !== undefined;
+      const outcome = isPlain ? decompressBlocks(frame, output, bytesMax) : 'corrupt';
+      // The frame decoder has the last word on every frame that is not plainly valid.
+      return outcome === 'corrupt' ? codec.decompressInto(frame, output, bytesMax) : outcome;
     },
   };
 }

@@ -30,5 +30,5 @@ export function decompressLz4Frame(frame: Buffer, decodeBlock: Lz4BlockDecoder):
     isEnded = content.length === 0;
     position = end + ((flags & LZ4_FLAG.blockChecksum) === 0 ? 0 : 4);
   }
-  return Buffer.from(output.subarray(0, length));
+  return output.subarray(0, length);
 }

@@ -26,6 +26,12 @@ describe.each(['snappy', 'lz4', 'zstd'] as const)('portable %s', (codec) => {
       );
   });
 
+  it('does not overwrite a large result in the next call', async () => {
+    const frames = [await native.compress(codec, TEXT), await native.compress(codec, Buffer.alloc(TEXT.length))];
+    const [first] = await Promise.all(frames.map(async (frame) => portable.decompress(codec, frame, TEXT.length)));
+    expect(String(first) === String(TEXT)).toBe(true);
+  });
+
   it('still works after 2,000 corrupt frames', async () => {
     const text = Buffer.from('again and '.repeat(20));
     const frame = await native.compress(codec, text);

@@ -1,4 +1,4 @@
 declare module 'snappyjs' {
-  const snappy: Readonly<Record<'compress' | 'uncompress', (bytes: Buffer) => Buffer>>;
+  const snappy: { readonly compress: (bytes: Buffer) => Buffer };
   export = snappy;
 }
