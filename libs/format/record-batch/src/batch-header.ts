@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { NO_TIMESTAMP, offset, type Offset, type ProducerId, type TimestampMs } from '@milena/model';
+import { NO_TIMESTAMP, offset, ZERO_OFFSET, type Offset, type ProducerId, type TimestampMs } from '@milena/model';
 
 /** Size of the header of a version 2 batch, in bytes. */
 export const BATCH_HEADER_BYTES = 61;
@@ -148,24 +148,36 @@ export function readBatchHeader(buffer: Buffer, position = 0): BatchHeader {
 /** The place of a batch in its log: the part of its header needed to step to the next batch and to check their order. */
 export type BatchExtent = Pick<BatchHeader, 'baseOffset' | 'nextOffset' | 'sizeInBytes' | 'partitionLeaderEpoch'>;
 
-/**
- * Reads the extent of the batch at `position`, whose complete header must be in `buffer`. Throws MalformedInput if it
- * is invalid.
- */
-export function readBatchExtent(buffer: Buffer, position: number): BatchExtent {
-  const base = int64At(buffer, position + BATCH_FIELD.baseOffset);
-  const sizeInBytes = int32At(buffer, position + BATCH_FIELD.batchLength) + LOG_OVERHEAD_BYTES;
-  const lastOffsetDelta = int32At(buffer, position + BATCH_FIELD.lastOffsetDelta);
-  const magic = buffer[position + BATCH_FIELD.magic];
-  if (sizeInBytes < BATCH_HEADER_BYTES || base < 0 || lastOffsetDelta < 0 || magic !== CURRENT_MAGIC) {
-    throw new MalformedInput(`invalid batch header at position ${position}`);
+/** A `BatchExtent` that a loop reuses for many batches, so that it allocates no object for each. */
+export class ReusedBatchExtent implements BatchExtent {
+  baseOffset = ZERO_OFFSET;
+  nextOffset = ZERO_OFFSET;
+  sizeInBytes = 0;
+  partitionLeaderEpoch = 0;
+
+  /** Reads the batch at `position`. Returns false, and changes nothing, if its header is cut off or invalid. */
+  read(buffer: Buffer, position: number): boolean {
+    if (buffer.length - position < BATCH_HEADER_BYTES) return false;
+    const base = int64At(buffer, position + BATCH_FIELD.baseOffset, -1);
+    const sizeInBytes = int32At(buffer, position + BATCH_FIELD.batchLength) + LOG_OVERHEAD_BYTES;
+    const lastOffsetDelta = int32At(buffer, position + BATCH_FIELD.lastOffsetDelta);
+    const next = base + lastOffsetDelta + 1;
+    const hasOffsets = base >= 0 && lastOffsetDelta >= 0 && Number.isSafeInteger(next);
+    if (!hasOffsets || sizeInBytes < BATCH_HEADER_BYTES || buffer[position + BATCH_FIELD.magic] !== CURRENT_MAGIC)
+      return false;
+    this.baseOffset = base as Offset;
+    this.nextOffset = next as Offset;
+    this.sizeInBytes = sizeInBytes;
+    this.partitionLeaderEpoch = int32At(buffer, position + BATCH_FIELD.partitionLeaderEpoch);
+    return true;
   }
-  return {
-    baseOffset: base as Offset,
-    nextOffset: endingAt(base + lastOffsetDelta + 1, position),
-    sizeInBytes,
-    partitionLeaderEpoch: int32At(buffer, position + BATCH_FIELD.partitionLeaderEpoch),
-  };
+}
+
+/** Reads the extent of the batch at `position`. Throws MalformedInput if its header is cut off or invalid. */
+export function readBatchExtent(buffer: Buffer, position: number): BatchExtent {
+  const extent = new ReusedBatchExtent();
+  if (!extent.read(buffer, position)) throw new MalformedInput(`invalid batch header at position ${position}`);
+  return extent;
 }
 
 function endingAt(value: number, position: number): Offset {

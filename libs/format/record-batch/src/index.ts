@@ -2,6 +2,7 @@ export {
   BATCH_HEADER_BYTES,
   LOG_OVERHEAD_BYTES,
   readBatchExtent,
+  ReusedBatchExtent,
   type BatchExtent,
   readBatchHeader,
   tryReadBatchHeader,
@@ -10,6 +11,7 @@ export {
   type TimestampType,
 } from './batch-header';
 export { verifyCrc } from './batch-crc';
+export { verifyCrcsAtOnce } from './verify-crcs-at-once';
 export { batchesOf, type BatchView } from './batches-of';
 export { stampBatch, stampTimestamps } from './stamp-batch';
 export { encodeBatch, type NewBatch, type NewRecord, type RecordHeader } from './encode-batch';

@@ -1,11 +1,11 @@
-import { MalformedInput } from '@milena/bytes';
 import { addOffset, NO_EPOCH, type LruCache, type Offset } from '@milena/model';
 import {
   BATCH_HEADER_BYTES,
-  readBatchExtent,
+  ReusedBatchExtent,
   stampBatch,
   tryReadBatchHeader,
   verifyCrc,
+  verifyCrcsAtOnce,
   type BatchExtent,
   type BatchHeader,
 } from '@milena/record-batch';
@@ -101,41 +101,35 @@ function intactPrefix(
   bytes: Buffer,
   maxBytes: number,
 ): VerifiedBatches & { readonly defect: string | undefined } {
-  let end = start;
+  // A read can have thousands of batches, so the loop reuses these three objects. It reads only the extent of a header,
+  // because the CRC covers the other fields.
+  const { position, offset, previousEpoch, batchBytes } = start;
+  const end = { position, offset, previousEpoch, batchBytes };
+  const batch = new ReusedBatchExtent();
+  const following = new ReusedBatchExtent();
+  const verifiedBytes = verifyCrcsAtOnce(bytes, maxBytes);
   let at = 0;
   let defect: string | undefined;
-  for (let batch = extentAt(bytes, 0); batch !== undefined;) {
+  while (batch.read(bytes, at)) {
     const after = at + batch.sizeInBytes;
     if (after > Math.min(maxBytes, bytes.length)) break;
-    const next = extentAt(bytes, after);
-    defect = verifyCrc(bytes, at, after) ? offsetDefect(view, end, batch, next) : 'CRC mismatch';
+    const next = following.read(bytes, after) ? following : undefined;
+    const hasValidCrc = after <= verifiedBytes || verifyCrc(bytes, at, after);
+    defect = hasValidCrc ? offsetDefect(view, end, batch, next) : 'CRC mismatch';
     if (defect !== undefined) break;
     const epoch = trueEpoch(view, end, batch, next);
     if (epoch !== batch.partitionLeaderEpoch) {
       stampBatch(bytes.subarray(at, after), { baseOffset: batch.baseOffset, partitionLeaderEpoch: epoch });
-      const { position, offset } = end;
-      view.onEpochCorrected({ segmentBaseOffset: view.segment.baseOffset, position, offset, reason: WRONG_EPOCH });
+      const place = { segmentBaseOffset: view.segment.baseOffset, position: end.position, offset: end.offset };
+      view.onEpochCorrected({ ...place, reason: WRONG_EPOCH });
     }
-    end = {
-      position: start.position + after,
-      offset: batch.nextOffset,
-      previousEpoch: epoch,
-      batchBytes: next?.sizeInBytes,
-    };
-    batch = next;
+    end.position = position + after;
+    end.offset = batch.nextOffset;
+    end.previousEpoch = epoch;
+    end.batchBytes = next?.sizeInBytes;
     at = after;
   }
   return { bytes: bytes.subarray(0, at), end, defect };
-}
-
-/** Reads only the extent of a header, because the CRC covers the other fields. Undefined if it is cut off or malformed. */
-function extentAt(bytes: Buffer, at: number): BatchExtent | undefined {
-  try {
-    return at + BATCH_HEADER_BYTES <= bytes.length ? readBatchExtent(bytes, at) : undefined;
-  } catch (error) {
-    if (error instanceof MalformedInput) return undefined;
-    throw error;
-  }
 }
 
 /** Checks the base offset, which the CRC does not cover. */
