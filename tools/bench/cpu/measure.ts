@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Note } from '../../conformance/harness/case-context.ts';
 import { logsOfLatestClusters } from '../../conformance/harness/cluster.ts';
-import { withDetails } from '../../conformance/harness/process.ts';
+import { median, withDetails } from '../../conformance/harness/process.ts';
 import { makeSecurityDirectory } from '../../conformance/harness/secured/security-directory.ts';
 import { note, type Measured } from '../compare/rounds.ts';
 import type { Figures } from '../compare/workloads.ts';
@@ -23,7 +23,8 @@ const SETTLE_MS = 20;
 
 /**
  * The figures of each workload, by its name. `total` and the keys of `ThreadTimes` are CPU seconds of all brokers
- * per GB of record values, `instructions` are per byte, and `rate` is MB/s per broker.
+ * per GB of record values, `instructions` are per byte, `rate` is MB/s per broker, and `latency` is a round's median in
+ * milliseconds.
  */
 export type Results = Record<string, Figures>;
 export interface Options {
@@ -67,7 +68,7 @@ async function measureRound({ workload, pids, replay }: Subject, hasCounters: bo
   }
   const counted = stopCounting && { instructions: (await stopCounting()) / replay.valueBytes };
   await replay.verify();
-  return { ...figures, ...counted };
+  return { ...figures, ...counted, ...(replay.latenciesMs && { latency: median(replay.latenciesMs) }) };
 }
 
 async function replayEach(subjects: Subject[], options?: { isWarmUp: boolean }) {

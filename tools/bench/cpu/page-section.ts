@@ -14,7 +14,8 @@ const description = `A minimal client replays the same requests to both systems,
 
 Values are **CPU seconds per GB of uncompressed record values**, summed over all threads of all brokers. The kernel's background work, such as writing the page cache to disk, is not included. A ratio is the median of the ratios of adjacent rounds. The column "Kafka's JIT" is the share of Kafka's CPU time that its compiler threads still used; more than a few percent means that a longer warm-up would make Kafka cheaper. [Testing](../internals/testing.md#the-cpu-benchmark) describes the benchmark.`;
 
-const ofSetup = (...setups: string[]) => WORKLOADS.filter(({ setup }) => setups.includes(setup));
+const ofSetup = (...setups: string[]) =>
+  WORKLOADS.filter(({ setup, measuresLatency }) => setups.includes(setup) && !measuresLatency);
 const compared = ofSetup('one node', 'three nodes');
 const rowName = ({ title }: Workload) => `${title}, CPU s/GB`;
 const share = (parts: number[], totals: number[]) => `${Math.round(100 * median(pairedRatios(parts, totals)))} %`;

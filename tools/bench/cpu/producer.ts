@@ -23,6 +23,8 @@ export interface ProduceOptions {
   ageMs?: number;
   intervalMs?: number;
   phase?: number;
+  /** If given, only one request is in flight, and the milliseconds until each response are appended. */
+  latenciesMs?: number[] | undefined;
 }
 
 /** Encodes a Produce request. `parts` has a view of each partition's batch within the frame. */
@@ -95,7 +97,7 @@ export function createProducer({
    * Writes `passes` batches to each partition, with timestamps `ageMs` in the past. With `intervalMs`, request `n` is due
    * `n + phase` intervals from now.
    */
-  return async function produce({ passes, ageMs = 0, intervalMs = 0, phase = 0 }: ProduceOptions) {
+  return async function produce({ passes, ageMs = 0, intervalMs = 0, phase = 0, latenciesMs }: ProduceOptions) {
     const startMs = performance.now();
     let claimed = 0;
     const sendInTurn = async () => {
@@ -103,9 +105,11 @@ export function createProducer({
         const waitMs = startMs + (claimed + phase) * intervalMs - performance.now();
         claimed += 1;
         if (waitMs > 0) await delay(waitMs);
+        const sentMs = performance.now();
         await sendNext(Date.now() - ageMs);
+        latenciesMs?.push(performance.now() - sentMs);
       }
     };
-    await Promise.all(Array.from({ length: IN_FLIGHT_MAX }, sendInTurn));
+    await Promise.all(Array.from({ length: latenciesMs === undefined ? IN_FLIGHT_MAX : 1 }, sendInTurn));
   };
 }

@@ -15,6 +15,8 @@ const TOPIC_BYTES_MAX = 600e6;
 const REMOVAL_MS = 400;
 const SEGMENT_MS = 3_600_000;
 
+const producerCount = ({ measuresLatency }: Workload) => (measuresLatency ? 1 : PRODUCERS);
+
 /** Creates a topic with its clients. `write` and `read` resolve when they have checked all responses. */
 async function openTopic(client: Client, name: string, workload: Workload, batches: Buffer[]) {
   const { partitions, brokers, recordsPerBatch } = workload;
@@ -29,7 +31,7 @@ async function openTopic(client: Client, name: string, workload: Workload, batch
       }),
     );
   const producers: ReturnType<typeof createProducer>[] = [];
-  for (let count = 0; count < PRODUCERS; count += 1) {
+  for (let count = 0; count < producerCount(workload); count += 1) {
     const identity = await initProducer(client);
     producers.push(
       ...(await toEachLeader((led) => createProducer({ ...led, identity, batches, workload, endOffsets }))),
@@ -43,7 +45,7 @@ async function openTopic(client: Client, name: string, workload: Workload, batch
 
   /** Returns the range of offsets that it has written to each partition. */
   async function write(options: ProduceOptions) {
-    const range = { from: endOffset, to: (endOffset += PRODUCERS * options.passes * recordsPerBatch) };
+    const range = { from: endOffset, to: (endOffset += producerCount(workload) * options.passes * recordsPerBatch) };
     const writes = producers.map((produce, index) => produce({ ...options, phase: index / producers.length }));
     await Promise.all([...writes, ...(workload.consumers > 0 ? [read(range)] : [])]);
     // A broker acknowledges a duplicate without appending it.
@@ -75,6 +77,8 @@ export interface Replay {
    * workload's rate.
    */
   prepare: (options?: { isWarmUp?: boolean }) => Promise<() => Promise<unknown>>;
+  /** The latencies of the last round's requests, if the workload measures them. */
+  latenciesMs: number[] | undefined;
   /** Throws if the cluster did less than the round required. */
   verify: () => Promise<void>;
 }
@@ -82,12 +86,13 @@ export interface Replay {
 export async function createReplay(client: Client, workload: Workload): Promise<Replay> {
   const { name, passes, partitions, brokers, catchUps, batchesPerRequest, batchesPerSecond = Infinity } = workload;
   const { batches, valueBytes } = await encodeBatches(workload);
-  const batchCount = PRODUCERS * passes * partitions;
+  const batchCount = producerCount(workload) * passes * partitions;
   const storedBytes = catchUps ? 0 : batchCount * batches[0]!.length * Math.min(3, brokers);
   let topic: Awaited<ReturnType<typeof openTopic>> | undefined;
   let topics = 0;
   let topicBytes = 0;
   let oldRecords: OffsetRange | undefined;
+  const latenciesMs: Replay['latenciesMs'] = workload.measuresLatency ? [] : undefined;
 
   async function replaceTopic() {
     if (topic !== undefined) {
@@ -102,17 +107,19 @@ export async function createReplay(client: Client, workload: Workload): Promise<
     // assumes those records to be in the page cache.
     await topic.write({ passes: 1 });
   }
-  const intervalMs = (1000 * PRODUCERS * batchesPerRequest) / batchesPerSecond;
+  const intervalMs = (1000 * producerCount(workload) * batchesPerRequest) / batchesPerSecond;
   async function catchUp() {
     for (let count = 0; count < Number(catchUps); count += 1) await topic!.read(oldRecords!);
   }
   return {
     valueBytes: batchCount * valueBytes * (catchUps ?? 1),
     storedBytes,
+    latenciesMs,
     async prepare({ isWarmUp = false } = {}) {
       if (topic === undefined || topicBytes > TOPIC_BYTES_MAX) await replaceTopic();
       topicBytes += storedBytes;
-      return catchUps ? catchUp : () => topic!.write({ passes, intervalMs: isWarmUp ? 0 : intervalMs });
+      latenciesMs?.splice(0);
+      return catchUps ? catchUp : () => topic!.write({ passes, intervalMs: isWarmUp ? 0 : intervalMs, latenciesMs });
     },
     verify: () => topic!.expectFullIsr(),
   };

@@ -1,11 +1,11 @@
 // The text that `npm run bench -- cpu` prints for a workload.
 import { median } from '../../conformance/harness/process.ts';
-import { milena } from '../compare/tables.ts';
+import { kafka, milena } from '../compare/tables.ts';
 import type { Results } from './measure.ts';
 import { pairedRatios } from './regression.ts';
 import type { Workload } from './workloads.ts';
 
-const number = (value: number) => (value >= 100 ? value.toFixed(0) : value.toFixed(value >= 10 ? 1 : 2));
+const number = (value: number) => value.toFixed(Math.abs(value) >= 100 ? 0 : Math.abs(value) >= 10 ? 1 : 2);
 
 /** The median and the range. */
 export const spread = (values: number[]) =>
@@ -19,6 +19,16 @@ const COLUMNS: Record<string, string> = {
   rate: 'MB/s/broker',
   instructions: 'instr./byte',
 };
+
+/** Returns the median latency of each side, and by how much the working tree's exceeds it in paired rounds. */
+function latencyLines(latencies: Record<string, number[]> = {}) {
+  const microseconds = (values: number[]) => spread(values.map((ms) => 1000 * ms));
+  return Object.entries(latencies).map(([side, values]) => {
+    const excess = values.map((ms, round) => latencies[milena]![round]! - ms);
+    const difference = side === milena ? '' : `, ${milena} - ${side}: ${microseconds(excess)}`;
+    return `  median latency in µs, ${side}: ${microseconds(values)}${difference}`;
+  });
+}
 
 /** Returns a table with a line for each side, followed by the ratios of paired rounds. */
 export function reportLines({ name, title, relativeTo }: Workload, results: Results) {
@@ -50,6 +60,13 @@ export function reportLines({ name, title, relativeTo }: Workload, results: Resu
     ...sides
       .filter((side) => side !== milena)
       .map((side) => ratios(`${milena} / ${side}`, (key) => [figures[key]![milena]!, figures[key]![side]!])),
+    // Kafka has no main thread.
+    ...(sides.includes(kafka)
+      ? [
+          `  ${milena}'s main thread / all of ${kafka}: ${spread(pairedRatios(figures.main![milena]!, figures.total![kafka]!))}`,
+        ]
+      : []),
+    ...latencyLines(figures.latency),
     ...(relativeTo === undefined
       ? []
       : sides.map((side) =>

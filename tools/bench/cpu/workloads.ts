@@ -30,6 +30,8 @@ export interface Workload {
   batchesPerSecond?: number;
   /** If set, the records are written only once, and a round reads them this many times. */
   catchUps?: number;
+  /** If set, one producer has one request in flight to each broker, and the report includes the median latency. */
+  measuresLatency?: boolean;
   /** The workload whose CPU time the report divides this one's by. */
   relativeTo?: string;
 }
@@ -62,6 +64,8 @@ const threeMachines = {
   batchesPerSecond: 128,
   warmUpRounds: 40,
 } as const;
+/** The rate leaves the brokers idle between requests, so that a request pays for every thread that it has to wake. */
+const singleRequests = { recordsPerBatch: 1, measuresLatency: true, warmUpRounds: 40 };
 
 const workload = (
   name: string,
@@ -84,6 +88,7 @@ const workload = (
 
 export const WORKLOADS = [
   workload('one-record', 'one record per request', { recordsPerBatch: 1, passes: 250 }),
+  workload('latency', 'a single request', { ...singleRequests, batchesPerSecond: 500, passes: 40 }),
   ...(['lz4', 'zstd'] as const).flatMap((compression) => {
     const shape = { ...batchesOf16KiB, compression, passes: 120 };
     return [
@@ -115,6 +120,12 @@ export const WORKLOADS = [
     ...threeNodes,
     ...withConsumers,
     passes: 6,
+  }),
+  workload('replicated-latency', 'three replicas, TLS, a single request', {
+    ...threeNodes,
+    ...singleRequests,
+    batchesPerSecond: 80,
+    passes: 40,
   }),
   workload('three-brokers', 'three brokers', { ...threeMachines, passes: 2 }),
   workload('twelve-brokers', 'twelve brokers', {
