@@ -1,7 +1,7 @@
 /** A process is idle if its event loop utilization is below this value. */
 const IDLE_UTILIZATION = 0.1;
-/** Minimum heap growth that is worth a GC pause. */
-const EXCESS_BYTES = 16 * 1024 * 1024;
+/** Minimum heap growth that is worth a GC pause. The young generation alone grows by 14 MiB under load. */
+const EXCESS_BYTES = 12 * 1024 * 1024;
 /**
  * Maximum old generation size for a forced GC. The pause grows with live data, to seconds at a few hundred MiB, so
  * larger heaps are left to V8's incremental GC.

@@ -13,6 +13,7 @@ import {
   type Service,
   type ServiceTelemetry,
 } from '@milena/telemetry';
+import { growYoungGenerationUnderLoad } from './grow-young-generation';
 import { createMonitoredService, type ServiceParts } from './monitored-service';
 import { nodeNameInTraces } from './node-name-in-traces';
 import { releaseIdleMemory } from './release-idle-memory';
@@ -89,7 +90,16 @@ function runIdentified(options: ConfiguredService, serveSupervisor: ServeSupervi
   for (const warning of warnings) logger.warn('configuration warning; continuing', { warning });
   if (config.server.boolean('idle.memory.release.enable')) releaseIdleMemory(telemetry.outputs);
   const createService = (onFatal: (error: unknown) => void) => {
-    const monitored = createMonitoredService({ config, telemetry, create, onFatal });
+    const created = createMonitoredService({ config, telemetry, create, onFatal });
+    const monitored = {
+      ...created,
+      async start() {
+        await created.start();
+        // The start itself is not load: a process that stays idle after it must stay small.
+        const bytesMax = config.server.number('young.generation.max.bytes');
+        growYoungGenerationUnderLoad({ bytesMax, meter: telemetry.outputs.meter });
+      },
+    };
     if (serveSupervisor === undefined) return monitored;
     return serveSupervisor({
       ...monitored,

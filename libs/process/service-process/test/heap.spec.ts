@@ -23,6 +23,38 @@ const BURST = `
     process.stdout.write(JSON.stringify({ rest, large, small: heapMib() }));
   }, 20);`;
 
+/**
+ * A program that is idle, then busy with objects that all survive, and then idle until its young generation has shrunk.
+ * It prints the MiB that V8 has mapped for the young generation in these phases, and the gauge under load.
+ */
+const LOAD = `
+  import { setTimeout as delay } from 'node:timers/promises';
+  import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+  import { noMeter, silentLogger } from '@milena/platform';
+  import { growYoungGenerationUnderLoad } from './grow-young-generation';
+  import { releaseIdleMemory } from './release-idle-memory';
+  const MIB = 2 ** 20;
+  const youngMib = () => getHeapSpaceStatistics().find((space) => space.space_name === 'new_space').space_size / MIB;
+  async function main() {
+    let readGauge;
+    await delay(1);
+    const meter = { ...noMeter, gauge: (name, help, read) => (readGauge = read) };
+    growYoungGenerationUnderLoad({ bytesMax: 16 * MIB, meter }, 200);
+    releaseIdleMemory({ logger: silentLogger, meter: noMeter }, 200);
+    await delay(500);
+    const idle = youngMib();
+    let busy = 0;
+    for (const endMs = performance.now() + 800; performance.now() < endMs; await delay(0)) {
+      Array.from({ length: 200_000 }, (_, index) => ({ index }));
+      busy = Math.max(busy, youngMib());
+    }
+    const gauge = Math.round(readGauge() / MIB);
+    while (youngMib() > 2) await delay(50);
+    process.stdout.write(JSON.stringify({ idle, busy, gauge }));
+  }
+  setFlagsFromString('--semi-space-growth-factor=1');
+  main();`;
+
 async function outputOf(program: string): Promise<unknown> {
   const built = buildSync({
     stdin: { contents: program, resolveDir: join(__dirname, '..', 'src'), loader: 'ts' },
@@ -47,5 +79,11 @@ describe('the heap of a process', () => {
     const { rest, large, small } = (await outputOf(BURST)) as { rest: number; large: number; small: number };
     expect(large).toBeGreaterThan(rest + 59);
     expect(small).toBeLessThan(rest + 20);
+  });
+
+  it('has a young generation that grows to its limit under load, and only under load', async () => {
+    const { idle, ...underLoad } = (await outputOf(LOAD)) as { idle: number; busy: number; gauge: number };
+    expect(idle).toBeLessThanOrEqual(2);
+    expect(underLoad).toEqual({ busy: 16, gauge: 16 });
   });
 });

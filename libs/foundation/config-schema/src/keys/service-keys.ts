@@ -220,6 +220,16 @@ export const SERVICE_KEYS = {
     doc: 'Whether an idle process forces a garbage collection to return the heap that a burst of load has left. The collection pauses the process for tens of milliseconds.',
     differs: 'Not a Kafka config.',
   },
+  'young.generation.max.bytes': {
+    type: 'int',
+    default: '16777216',
+    min: 2097152,
+    max: 67108864,
+    scope: 'all',
+    update: 'read-only',
+    doc: "Size up to which a busy process grows the young generation of V8's heap, which has 2 MiB in an idle process. A larger one is collected less often, but fits the CPU's caches less well.",
+    differs: 'Not a Kafka config.',
+  },
   'monitor.listeners': {
     type: 'list',
     default: 'HTTP://localhost:9404',
