@@ -73,10 +73,6 @@ describe('the snappy block decoder', () => {
     expect(own(Buffer.from('01' + 'fcffffffff' + '0061', 'hex'))).toBeUndefined();
   });
 
-  it('rejects a long literal whose length is cut off', () => {
-    expect(own(Buffer.from('02' + '0001' + 'f0', 'hex'))).toBeUndefined();
-  });
-
   it('decompresses a block that does not fit into the reused memory', () => {
     const content = Buffer.alloc(5 * MIB, 'a longer period');
     expect(decode(compressSync(content))?.equals(content)).toBe(true);

@@ -27,8 +27,8 @@ describe.each(['snappy', 'lz4', 'zstd'] as const)('portable %s', (codec) => {
   });
 
   it('does not overwrite a large result in the next call', async () => {
-    const frames = [await native.compress(codec, TEXT), await native.compress(codec, Buffer.alloc(TEXT.length))];
-    const [first] = await Promise.all(frames.map(async (frame) => portable.decompress(codec, frame, TEXT.length)));
+    const first = await portable.decompress(codec, await native.compress(codec, TEXT), TEXT.length);
+    await portable.decompress(codec, await native.compress(codec, Buffer.alloc(TEXT.length)), TEXT.length);
     expect(String(first) === String(TEXT)).toBe(true);
   });
 
