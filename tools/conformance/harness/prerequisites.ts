@@ -10,6 +10,7 @@ import { buildConfluentBinding, confluentBindingPackages } from './confluent-bin
 import { unpackDebianPackages } from './debian-packages.ts';
 import { composePackage, machineHasEngine, ownEngineUnsupported, unpackEngine } from './docker/install.ts';
 import { checkFirewall } from './firewall.ts';
+import { mountFreezableDisk } from './freezable-disk.ts';
 import { checkMachine, installKubernetes, kubernetesPackages } from './kubernetes/install.ts';
 import { hasCgroupsV1 } from './namespaces/namespaces.ts';
 import { expect, run, type RunOptions } from './process.ts';
@@ -485,6 +486,7 @@ const providers = {
     await once(dockerEngineDirectory(), unpackEngine);
   },
   mount: async () => (await mountSmallDisk(1)).remove(),
+  ext4: async () => (await mountFreezableDisk('ext4', 16)).remove(),
   xfs: async () => (await mountXfsVolume()).remove(),
   firewall: checkFirewall,
   slowDisk: async () => limitReads([], 1).remove(),
