@@ -92,6 +92,11 @@ export interface FetchRequest extends Fetcher {
   readonly softwareVersion?: string;
   /** The endpoint of a controller that is not a voter. DescribeQuorum reports it, for use in an AddVoter request. */
   readonly endpoint?: Endpoint;
+  /**
+   * Set on a heartbeat (stalled-disks.ts): the end of the sender's log, which is not flushed yet. A heartbeat has the
+   * `fetchOffset` 0, acknowledges nothing and gets no records.
+   */
+  readonly unflushedEnd?: OffsetAndEpoch;
 }
 
 /**

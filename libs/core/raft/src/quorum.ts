@@ -6,7 +6,7 @@ import type { RaftSettings } from './raft-options';
 import { matchesReplica, replicaKey, type ReplicaKey } from './voters/replica-key';
 import type { Role } from './role';
 import type { Candidate } from './roles/candidate';
-import type { Follower, KnownLeader } from './roles/follower';
+import { heartbeatIntervalMs, type Follower, type KnownLeader } from './roles/follower';
 import { Leader } from './roles/leader';
 import type { Prospective } from './roles/prospective';
 import type { Resigned } from './roles/resigned';
@@ -296,6 +296,7 @@ export class Quorum {
       epoch,
       leader,
       fetchDeadlineMs: nowMs + this.settings.fetchTimeoutMs,
+      heartbeatDueMs: nowMs + heartbeatIntervalMs(this.settings.fetchTimeoutMs),
       stallGraceEndMs: -Infinity,
       hasFetched: false,
       readRound: undefined,

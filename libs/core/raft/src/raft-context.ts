@@ -56,6 +56,8 @@ export class RaftContext {
    * starts an election meanwhile.
    */
   installing: OffsetAndEpoch | undefined;
+  /** See Raft.stalledDiskResignations. */
+  stalledDiskResignations = 0;
   /** Set once a graceful shutdown has begun. */
   stopping: Stopping | undefined;
   /** This node's configured endpoint for Raft RPCs, which may differ from its entry in the voter set. */

@@ -201,6 +201,11 @@ export class Raft {
     return this.context.quorum.isAheadOfRecovery;
   }
 
+  /** How often this replica has resigned because its disk had stalled while those of a majority worked. */
+  get stalledDiskResignations(): number {
+    return this.context.stalledDiskResignations;
+  }
+
   /** The latest voter set, committed or not. */
   get voters(): VoterSet {
     return this.context.history.latest;

@@ -1,5 +1,7 @@
 import { offset } from '@milena/model';
-import { isAheadOfRecovery } from './recovery';
+import { AHEAD_OF_RECOVERY, isAheadOfRecovery } from './recovery';
+import { sampleRequests } from './testing/sample-requests';
+import { startedQuorum } from './testing/started-quorum';
 
 const end = (at: number, epoch: number) => ({ offset: offset(at), epoch });
 const RECOVERIES = [
@@ -18,4 +20,11 @@ it.each([
   ['a log that followed both recoveries', end(20_000, 2_000), false],
 ])('decides whether %s is ahead of a recovery', (_, logEnd, isAhead) => {
   expect(isAheadOfRecovery(RECOVERIES, logEnd)).toBe(isAhead);
+});
+
+it('hides the epoch from a replica whose heartbeat shows that it is ahead of a recovery', () => {
+  const cluster = startedQuorum({ settleMs: 100 });
+  Object.assign(cluster.node(3).log, { recoveries: () => RECOVERIES });
+  const heartbeat = { ...sampleRequests.fetch, fetchOffset: offset(0), lastFetchedEpoch: 0, unflushedEnd: end(51, 5) };
+  expect(cluster.send(3, heartbeat)).toMatchObject({ error: AHEAD_OF_RECOVERY, epoch: 0 });
 });

@@ -100,6 +100,10 @@ export class DeferredMetadataLog implements RaftDriver {
     return this.#log?.upgradeKraftVersion(upgrade) ?? failure('NOT_CONTROLLER', 'this node has not started');
   }
 
+  confirmLeadership(epoch: number): Promise<Result<void>> {
+    return this.#log?.confirmLeadership(epoch) ?? Promise.resolve(notOpened());
+  }
+
   resign(epoch: number): void {
     this.#log?.resign(epoch);
   }

@@ -169,6 +169,12 @@ export interface MetadataLog extends QuorumView {
    * effect when it is appended, and commits before any later record. Fails like `upgradeKraftVersion` of the raft lib.
    */
   upgradeKraftVersion(upgrade: KraftUpgrade): Result<void>;
+  /**
+   * Confirms that no later epoch than `epoch` had a leader when this call began. It takes a round trip to a majority of
+   * the voters, as a ReadIndex request does, and waits for no disk. Fails with NOT_CONTROLLER if this node does not lead
+   * `epoch`, with REQUEST_TIMED_OUT, or with THROTTLING_QUOTA_EXCEEDED if too many confirmations are pending.
+   */
+  confirmLeadership(epoch: number): Promise<Result<void>>;
   /** Resigns the leadership of `epoch`. Does nothing if this node is not its leader. */
   resign(epoch: number): void;
   /** Describes the quorum as this node sees it. Only the leader reports replicas and their progress. */

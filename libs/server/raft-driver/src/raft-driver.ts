@@ -173,6 +173,10 @@ class Driver implements RaftDriver {
     return this.#pump?.upgradeKraftVersion(upgrade) ?? failure('NOT_CONTROLLER', 'this node has not started');
   }
 
+  async confirmLeadership(epoch: number): Promise<Result<void>> {
+    return this.#pump?.confirmLeadership(epoch) ?? failure('NOT_CONTROLLER', 'this node has not started');
+  }
+
   resign(epoch: number): void {
     this.#pump?.resign(epoch);
   }

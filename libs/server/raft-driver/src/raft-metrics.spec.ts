@@ -28,6 +28,7 @@ describe('RaftMetrics', () => {
         hasForeignQuorum: () => false,
         isAheadOfRecovery: () => false,
         voterCount: () => 3,
+        stalledDiskResignations: () => 0,
       },
     );
     const enter = (role: Leadership['role'], leaderId?: number): void => {

@@ -19,6 +19,7 @@ export interface RaftMetricsSource {
   /** The id of the node that this node voted for in the current epoch, or NO_NODE. */
   votedId(): number;
   voterCount(): number;
+  stalledDiskResignations(): number;
   /** See LeaderInfo.foreignQuorum. */
   hasForeignQuorum(): boolean;
   isAheadOfRecovery(): boolean;
@@ -48,6 +49,12 @@ export class RaftMetrics {
       'milena_quorum_foreign',
       '1 while this node reaches only controllers of another cluster or with another metadata log, else 0.',
       () => (source.hasForeignQuorum() ? 1 : 0),
+    );
+    if (source.isObserver) return;
+    platform.meter.total(
+      'milena_quorum_stalled_disk_resignations_total',
+      'Times that this node resigned as the quorum leader because the disk of its metadata log had stalled.',
+      () => source.stalledDiskResignations(),
     );
   }
 

@@ -17,6 +17,7 @@ import { createCommitDelivery } from './delivery/commit-delivery';
 import { leaderInfo } from './delivery/listener-progress';
 import { createEffectQueue, type EffectQueue } from './effect-queue';
 import { createGroupFlush, type GroupFlush } from './group-flush';
+import { LeadershipConfirmations } from './leadership-confirmations';
 import { DEFAULT_METADATA_RETENTION } from './log/clean-log';
 import { LogId } from './log/log-id';
 import { createMetadataRaftLog } from './log/metadata-raft-log';
@@ -44,6 +45,8 @@ export interface RaftPump {
   append(epoch: number, encode: (baseOffset: Offset) => Uint8Array, trace: TraceContext | undefined): Result<Appended>;
   /** See MetadataLog.upgradeKraftVersion. */
   upgradeKraftVersion(upgrade: KraftUpgrade): Result<void>;
+  /** See MetadataLog.confirmLeadership. */
+  confirmLeadership(epoch: number): Promise<Result<void>>;
   resign(epoch: number): void;
   /** See MetadataLog.createSnapshot. */
   createSnapshot(id: OffsetAndEpoch, records: Iterable<Uint8Array>): Promise<Result<void>>;
@@ -87,6 +90,7 @@ class Pump implements RaftPump {
   readonly #snapshots: SnapshotManager;
   readonly #connections;
   readonly #contact: LeaderContact;
+  readonly #confirmations = new LeadershipConfirmations();
   readonly #logId: LogId;
   readonly #metrics: RaftMetrics;
   readonly #tracing: RaftTracing | undefined;
@@ -198,6 +202,15 @@ class Pump implements RaftPump {
     return upgraded ?? failure('NOT_CONTROLLER', 'this node is stopping');
   }
 
+  async confirmLeadership(epoch: number): Promise<Result<void>> {
+    const { leadership } = this.#raft;
+    if (this.#closed || leadership.role !== 'leader' || leadership.epoch !== epoch)
+      return failure('NOT_CONTROLLER', `this node is not the leader of the metadata log in epoch ${epoch}`);
+    // The state machine limits the timeout to controller.quorum.request.timeout.ms.
+    const request = { type: 'readIndex', timeoutMs: Infinity } as const;
+    return this.#confirmations.begin((id) => this.#call(() => this.#input(() => this.#raft.request(id, request))));
+  }
+
   resign(epoch: number): void {
     this.#call(() => this.#input(() => this.#raft.resign(epoch)));
   }
@@ -252,6 +265,7 @@ class Pump implements RaftPump {
     this.#queue.close();
     this.#delivery.close();
     this.#client.close();
+    this.#confirmations.close();
     this.#options.service?.close();
     this.#tracing?.close();
     this.#onStopped?.();
@@ -309,7 +323,7 @@ class Pump implements RaftPump {
       logger,
       handlers: {
         onResponse: (request, received) => {
-          const response = this.#contact.screen(received);
+          const response = this.#contact.screen(received, request.request);
           this.#tracing?.responded(request, response);
           const endBefore = log.logEndOffset;
           const wasAhead = this.isAheadOfRecovery;
@@ -354,6 +368,7 @@ class Pump implements RaftPump {
       logEndEpoch: () => log.latestEpoch,
       votedId: () => this.#quorumState.votedId,
       hasForeignQuorum: () => this.leader().foreignQuorum !== undefined,
+      stalledDiskResignations: () => this.#raft.stalledDiskResignations,
       voterCount: () => this.#raft.voters.ids.length,
       isAheadOfRecovery: () => this.isAheadOfRecovery,
     });
@@ -378,7 +393,14 @@ class Pump implements RaftPump {
   #input<T>(handle: () => T): T | undefined {
     if (this.#closed) return undefined;
     try {
+      const resignations = this.#raft.stalledDiskResignations;
       const result = handle();
+      if (this.#raft.stalledDiskResignations > resignations) {
+        const { driver, log } = this.#options;
+        driver.platform.logger.warn('resigning because the disk of the metadata log has stalled', {
+          directory: log.dir,
+        });
+      }
       const effects = this.#raft.takeEffects();
       if (effects.leadership !== undefined) this.#tracing?.entered(effects.leadership, this.#options.log.logEndOffset);
       this.#timer.set(effects.nextTickMs);
@@ -421,6 +443,7 @@ class Pump implements RaftPump {
   #sendOut(effects: RaftEffects): void {
     const tracing = this.#tracing;
     for (const each of effects.responses) {
+      if (this.#confirmations.complete(each)) continue;
       const response = this.#withLogId(each);
       this.#options.service?.respond(tracing?.responding(response) ?? response);
     }

@@ -59,6 +59,10 @@ export abstract class LogWithoutQuorum {
     return NO_QUORUM;
   }
 
+  confirmLeadership(): Promise<Result<void>> {
+    return Promise.resolve(NO_QUORUM);
+  }
+
   createSnapshot(): Promise<Result<void>> {
     return Promise.resolve(
       failure(

@@ -25,6 +25,13 @@ function divergingEpochFromWire(message: RaftEpochEndOffset | undefined): { dive
   };
 }
 
+function unflushedEndFromWire(message: RaftEpochEndOffset | undefined): Pick<FetchRequest, 'unflushedEnd'> {
+  if (message === undefined) return {};
+  return {
+    unflushedEnd: { offset: offsetFromWire(message.endOffset), epoch: naturalFromWire(message.epoch, 'epoch') },
+  };
+}
+
 function readRoundFromWire(value: bigint): { readRound?: number } {
   if (value < 0n || !isSafeLong(value)) throw new MalformedInput(`invalid read round ${value}`);
   return value === 0n ? {} : { readRound: Number(value) };
@@ -45,6 +52,9 @@ export const raftFetchRpc = defineRaftRpc(
       readRound: BigInt(request.readRound ?? 0),
       softwareVersion: request.softwareVersion ?? '',
       ...(request.endpoint && { endpoint: endpointToWire(request.replica.id, request.endpoint) }),
+      ...(request.unflushedEnd && {
+        unflushedEnd: { epoch: request.unflushedEnd.epoch, endOffset: BigInt(request.unflushedEnd.offset) },
+      }),
       traces: fetchTracesToWire(request),
     }),
     fromWire(message): FetchRequest & FetchTraces {
@@ -61,6 +71,7 @@ export const raftFetchRpc = defineRaftRpc(
         ...readRoundFromWire(message.readRound),
         ...softwareVersionFromWire(message.softwareVersion),
         ...(message.endpoint && { endpoint: endpointFromWire(message.endpoint) }),
+        ...unflushedEndFromWire(message.unflushedEnd),
         ...fetchTracesFromWire(message.traces),
       };
     },

@@ -109,6 +109,7 @@ const cases = [
         maxWaitMs: fc.nat(60_000),
         softwareVersion,
         endpoint,
+        unflushedEnd: fc.record({ epoch, offset }),
         highWatermark: offset,
         readRound: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
       },

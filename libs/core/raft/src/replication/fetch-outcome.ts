@@ -1,6 +1,6 @@
 import type { OutgoingRequest } from '../raft-effects';
 import type { RaftContext } from '../raft-context';
-import type { Follower } from '../roles/follower';
+import { heartbeatIntervalMs, type Follower } from '../roles/follower';
 
 /** Maximum backoff between failed fetches. */
 const FETCH_BACKOFF_MAX_MS = 100;
@@ -8,6 +8,7 @@ const FETCH_BACKOFF_MAX_MS = 100;
 /** Records a successful response from the leader: resets the fetch timeout and clears any suspicion of the leader. */
 export function followsLeader(context: RaftContext, role: Follower): void {
   role.fetchDeadlineMs = context.nowMs + context.settings.fetchTimeoutMs;
+  role.heartbeatDueMs = context.nowMs + heartbeatIntervalMs(context.settings.fetchTimeoutMs);
   role.hasFetched = true;
   role.isLeaderSuspect = false;
   role.suspicionDeadlineMs = undefined;

@@ -31,6 +31,10 @@ export function handleFetchRequest(context: RaftContext, requestId: number, requ
     progress.endpoint = progress.isObserverOnly ? undefined : request.endpoint;
     progress.aheadOfRecoveryMs = undefined;
   }
+  if (request.unflushedEnd !== undefined) {
+    context.effects.respond(requestId, emptyResponse(context, 'NONE'));
+    return;
+  }
   if (decideFetch(context.log, request).type !== 'records') {
     // The replica's log no longer has what it acknowledged in this epoch, if anything: it may have lost its disk.
     if (progress !== undefined) progress.logEndOffset = undefined;
@@ -38,6 +42,8 @@ export function handleFetchRequest(context: RaftContext, requestId: number, requ
     return;
   }
   if (progress !== undefined) {
+    if (context.nowMs - (progress.lastFetchMs ?? -Infinity) >= context.settings.fetchTimeoutMs)
+      progress.fetchingSinceMs = context.nowMs;
     recordFetch(progress, request.fetchOffset, context.log.endOffset(), context.nowMs);
     maybeAdvanceHighWatermark(context, role);
   }
@@ -60,7 +66,7 @@ export function validateLeaderOnlyRequest(
   if (request.isObserverOnly === true && context.history.latest.includes(request.replica))
     return 'CLUSTER_AUTHORIZATION_FAILED';
   if (request.type === 'fetch') {
-    const end = { offset: request.fetchOffset, epoch: request.lastFetchedEpoch };
+    const end = request.unflushedEnd ?? { offset: request.fetchOffset, epoch: request.lastFetchedEpoch };
     if (isAheadOfRecovery(context.log.recoveries(), end)) return AHEAD_OF_RECOVERY;
   }
   const { epoch, role } = context.quorum;

@@ -10,15 +10,17 @@ import type { RaftContext } from '../raft-context';
 import type { Role } from '../role';
 import type { Follower } from '../roles/follower';
 import type { Prospective } from '../roles/prospective';
+import { pollHeartbeat } from './stalled-disks';
 import { beginSnapshotFetch, dropSnapshotFetch, nextChunkRequest } from '../snapshots/snapshot-fetching';
 
 /** Sends the next Fetch or FetchSnapshot request if one is due. Returns the time of the next poll. */
 export function pollFetch(context: RaftContext): number {
   const { quorum, log, durable, outbox } = context;
-  if (durable.isTruncating || context.installing !== undefined) return Infinity;
+  if (context.installing !== undefined) return Infinity;
   const isFlushed = durable.offset >= log.endOffset();
   // A voter's fetch offset acknowledges that all earlier records are flushed.
-  if (context.mayVote && !isFlushed) return Infinity;
+  if (durable.isTruncating || (context.mayVote && !isFlushed))
+    return quorum.role.name === 'follower' && quorum.isVoter ? pollHeartbeat(context, quorum.role) : Infinity;
   const readyAtMs = outbox.readyAtMs(NO_NODE, 'fetch');
   if (readyAtMs > context.nowMs) return readyAtMs;
   const destination = chooseDestination(context);
@@ -85,6 +87,11 @@ export function handleFetchResponse(context: RaftContext, sent: OutgoingRequest,
     return;
   }
   if (response.readRound !== undefined) role.readRound = Math.max(role.readRound ?? 0, response.readRound);
+  if (sent.request.type === 'fetch' && sent.request.unflushedEnd !== undefined) {
+    context.outbox.succeeded(sent);
+    followsLeader(context, role);
+    return;
+  }
   if (response.snapshotId !== undefined) {
     beginSnapshotFetch(context, role, response.snapshotId);
     context.outbox.succeeded(sent);

@@ -17,6 +17,7 @@ import type { RaftContext } from '../raft-context';
 import { pollReads } from './read-index';
 import type { ReplicaKey } from '../voters/replica-key';
 import type { Leader } from '../roles/leader';
+import { checkLeaderDisk } from './stalled-disks';
 import { isLeaderRemoved, pollVoterChange } from '../voters/voter-changes';
 import { sameVoter, type Voter, type VoterSet } from '../voters/voter-set';
 
@@ -97,12 +98,17 @@ function successors(context: RaftContext, leader: Leader): readonly ReplicaKey[]
 }
 
 /**
- * Polls a leader: check-quorum, voter changes, reads, parked fetches and BeginQuorumEpoch. Returns the time of the next
- * poll.
+ * Polls a leader: check-quorum, its disk, voter changes, reads, parked fetches and BeginQuorumEpoch. Returns the time of
+ * the next poll.
  */
 export function pollLeader(context: RaftContext, leader: Leader): number {
   const { nowMs } = context;
   if (nowMs >= checkQuorumDeadlineMs(context, leader)) {
+    resign(context, leader);
+    return nowMs;
+  }
+  if (checkLeaderDisk(context, leader)) {
+    context.stalledDiskResignations += 1;
     resign(context, leader);
     return nowMs;
   }

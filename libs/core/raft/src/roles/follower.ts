@@ -1,5 +1,13 @@
 import type { Endpoint } from '@milena/model';
 
+/** A follower that waits for its disk sends this many heartbeats per fetch timeout. */
+const HEARTBEATS_PER_FETCH_TIMEOUT = 20;
+
+/** Returns how long after the leader's last response a follower that waits for its disk sends a heartbeat. */
+export function heartbeatIntervalMs(fetchTimeoutMs: number): number {
+  return fetchTimeoutMs / HEARTBEATS_PER_FETCH_TIMEOUT;
+}
+
 /** A leader whose id and endpoint are both known. */
 export interface KnownLeader {
   readonly id: number;
@@ -13,6 +21,8 @@ export interface Follower {
   readonly leader: KnownLeader;
   /** When the fetch timeout expires. Reset by every successful fetch. */
   fetchDeadlineMs: number;
+  /** When this follower sends a heartbeat if it is still waiting for its disk (stalled-disks.ts). */
+  heartbeatDueMs: number;
   /** The end of the time that the leader got to respond after this replica's last stall (stalls.ts). */
   stallGraceEndMs: number;
   /** Whether a fetch from this leader has succeeded in this epoch. If so, the follower rejects pre-votes. */

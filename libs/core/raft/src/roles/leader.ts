@@ -9,6 +9,8 @@ export interface Progress {
   /** The replica's last fetch offset. A voter has flushed all records before it. */
   logEndOffset: Offset | undefined;
   lastFetchMs: number | undefined;
+  /** Since when the replica has fetched without a gap of a fetch timeout. Heartbeats do not count. */
+  fetchingSinceMs: number;
   /** Time of the replica's last Fetch or FetchSnapshot request. */
   lastContactMs: number | undefined;
   lastCaughtUpMs: number | undefined;
@@ -88,6 +90,8 @@ export class Leader {
   readonly reads = new Map<number, PendingRead>();
   /** The end of the time that the voters got to fetch after this replica's last stall (stalls.ts). */
   stallGraceEndMs = -Infinity;
+  /** While this replica has unflushed records: its flushed offset, and since when it has waited for that to advance. */
+  flushWait: { readonly flushedOffset: Offset; readonly sinceMs: number } | undefined;
   /** The voter set change in progress, if any. */
   change: VoterChange | undefined;
   /** What static voters have reported to this leader with UpdateVoter, by node id. */
@@ -174,6 +178,7 @@ function newProgress(key: ReplicaKey, nowMs: number): Progress {
     key,
     logEndOffset: undefined,
     lastFetchMs: undefined,
+    fetchingSinceMs: nowMs,
     lastContactMs: undefined,
     lastCaughtUpMs: undefined,
     leaderEndAtLastFetch: NO_OFFSET,

@@ -42,6 +42,8 @@ export class FakeQuorum {
   autoCommit = true;
   /** When true, appends are rejected, as when too many records are uncommitted. */
   isFull = false;
+  /** When true, no majority confirms the leadership. */
+  isCutOff = false;
   kraftVersion = 1;
   /** The voters that `describe` reports. */
   voterIds: readonly number[] = [];
@@ -180,6 +182,10 @@ export class FakeMetadataLog implements MetadataLog {
     if (this.quorum.kraftRejection !== undefined) return { ok: false, error: this.quorum.kraftRejection };
     if (!validateOnly) this.quorum.kraftVersion = version;
     return success(undefined);
+  }
+
+  async confirmLeadership(): Promise<Result<void>> {
+    return this.quorum.isCutOff ? failure('REQUEST_TIMED_OUT', 'no majority has fetched') : success(undefined);
   }
 
   resign(): void {

@@ -1,6 +1,6 @@
 import type { Offset } from '@milena/model';
 import type { Clock, Logger } from '@milena/platform';
-import type { FetchResponse, RaftResponse, RemoveVoterResponse } from '@milena/raft';
+import type { FetchRequest, FetchResponse, RaftRequest, RaftResponse, RemoveVoterResponse } from '@milena/raft';
 import type { LogId } from '../log/log-id';
 
 const REMEDY =
@@ -44,13 +44,13 @@ export class LeaderContact {
    * Records a response, and returns what the state machine may see of it. A response from another metadata log becomes
    * INCONSISTENT_CLUSTER_ID, so that its epoch, records, truncation and snapshot have no effect.
    */
-  screen(response: RaftResponse): RaftResponse {
+  screen(response: RaftResponse, request: RaftRequest): RaftResponse {
     this.#logClusterIdMismatch(response.error === 'INCONSISTENT_CLUSTER_ID');
     if (response.type === 'removeVoter') this.#logDuplicateNodeId(response);
-    return response.type === 'fetch' ? this.#screenFetch(response) : response;
+    return response.type === 'fetch' && request.type === 'fetch' ? this.#screenFetch(response, request) : response;
   }
 
-  #screenFetch(response: FetchResponse): FetchResponse {
+  #screenFetch(response: FetchResponse, { unflushedEnd }: FetchRequest): FetchResponse {
     const { clock, clusterId, logger, logId } = this.options;
     if (response.error === 'INCONSISTENT_CLUSTER_ID') {
       this.#foreignQuorum = `the controllers belong to another cluster, not to ${clusterId}; ${REMEDY}`;
@@ -66,7 +66,9 @@ export class LeaderContact {
       return { ...response, error: 'INCONSISTENT_CLUSTER_ID' };
     }
     if (response.error !== 'NONE') return response;
-    this.#lastFetchMs = clock.monotonicMs();
+    // A heartbeat fetches nothing, so it keeps this node healthy only while the quorum commits nothing without it.
+    const isLeftBehind = unflushedEnd !== undefined && unflushedEnd.offset < (response.highWatermark ?? 0);
+    if (!isLeftBehind) this.#lastFetchMs = clock.monotonicMs();
     this.#highWatermark = response.highWatermark;
     this.#foreignQuorum = undefined;
     logId.fetched(response);

@@ -65,6 +65,7 @@ export class ScriptedMetadataLog {
       identity: () => UNKNOWN_IDENTITY,
       kraftVersion: () => 1,
       upgradeKraftVersion: () => failure('NOT_CONTROLLER', 'a broker only observes'),
+      confirmLeadership: () => Promise.resolve(failure('NOT_CONTROLLER', 'a broker only observes')),
       resign() {
         // A broker is only an observer of the quorum.
       },
