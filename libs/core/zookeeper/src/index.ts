@@ -69,7 +69,7 @@ export type { ZookeeperError } from './protocol/zookeeper-error';
 export type { ZnodeStat } from './protocol/znode-stat';
 export { isKafkaChroot } from './projection/kafka-mount';
 export { clientSessionId, loggedSessionId, readerSessionId, sessionIdText } from './sessions/session-id';
-export { LEASE_STEP_MS, SessionLeases } from './sessions/session-leases';
+export { SessionLeases } from './sessions/session-leases';
 export { negotiatedTimeoutMs, type Session, type SessionTimeouts } from './sessions/session';
 export { ClientZnode } from './tree/client-znode';
 export { isPathVisible, mayRead, type ZnodeViewer } from './tree/znode-viewer';

@@ -1,21 +1,20 @@
 import { renewZookeeperSessionsRpc } from '@milena/cluster-protocol';
-import { decide } from '@milena/controller';
-import { LEASE_STEP_MS, type AttachedSession, type RenewedSession } from '@milena/zookeeper';
+import { failure, success } from '@milena/model';
+import type { AttachedSession, RenewedSession } from '@milena/zookeeper';
 import type { ControllerApi } from '../api/controller-api';
 
 /**
- * The controller's handler of RenewZookeeperSessions requests. A controller may have lost its leadership without
- * knowing it, and its successor could expire the sessions. So it responds only after one of its own recent records is
- * committed: any successor takes over later than that, and grants every session a full timeout.
+ * The controller's handler of RenewZookeeperSessions requests. It writes nothing and waits for no commit. A controller
+ * may have lost its leadership without knowing it, and its successor could expire the sessions. So it responds only
+ * after a majority of the voters has confirmed its leadership: any successor takes over later than the request arrived,
+ * and grants every session a full timeout (decision 98).
  */
 export const renewZookeeperSessionsApi: ControllerApi<readonly RenewedSession[], readonly AttachedSession[]> = {
   rpc: renewZookeeperSessionsRpc,
-  handle(controller, sessions, { trace }) {
-    const lost = controller.zookeeper.sessions.renew(sessions);
-    const hasJustWritten = controller.nowMs() - controller.lastAppendMs < LEASE_STEP_MS;
-    return controller.submit(() => decide(hasJustWritten ? [] : [{ type: 'NoOpRecord' }], lost), {
-      operation: 'renew ZooKeeper sessions',
-      ...(trace === undefined ? {} : { trace }),
-    });
+  async handle({ epoch, zookeeper, options }, sessions) {
+    if (epoch === undefined) return failure('NOT_CONTROLLER', 'this node is not the active controller');
+    const lost = zookeeper.sessions.renew(sessions);
+    const confirmed = await options.metadataLog.confirmLeadership(epoch);
+    return confirmed.ok ? success(lost) : confirmed;
   },
 };

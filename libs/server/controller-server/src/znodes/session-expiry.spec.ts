@@ -43,8 +43,26 @@ describe('a session of a ZooKeeper client', () => {
     const cluster = await ledBy101();
     const client = await clientOf(cluster);
     await cluster.time.advance(300);
-    cluster.quorum.autoCommit = false;
+    cluster.quorum.isCutOff = true;
     expect(await client.renew(101)).toBe('REQUEST_TIMED_OUT');
+  });
+
+  it('is renewed while nothing commits, and its renewals write nothing', async () => {
+    const cluster = await ledBy101();
+    const client = await clientOf(cluster);
+    await client.write(101, create('/mine', FLAGS.ephemeral));
+    cluster.quorum.autoCommit = false;
+    void client.send(101, [create('/uncommitted')]);
+    await cluster.time.advance(1_000);
+    const before = cluster.quorum.batches.length;
+    for (let round = 0; round < 3; round++) {
+      await cluster.time.advance(TIMEOUT_MS / 2);
+      expect(await client.renew(101)).toBe(true);
+    }
+    // The controller writes one record because it is idle.
+    expect(writtenTypes(cluster, before)).toEqual([['NoOpRecord']]);
+    cluster.quorum.commitAll();
+    expect(clientPaths(cluster)).toEqual(['/mine', '/uncommitted']);
   });
 
   it('has a full timeout when another controller takes over', async () => {
