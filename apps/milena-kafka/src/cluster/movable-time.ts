@@ -10,6 +10,7 @@ interface Pending {
 
 /** A clock and timers that follow real time and can also be advanced. */
 export class MovableTime implements Clock, Timers {
+  readonly pauseGrace = nodeTimers.pauseGrace;
   /** Offset of the wall clock from real time. Unlike the offset of the monotonic clock, it can be reset. */
   wallAheadMs = 0;
   #aheadMs = 0;

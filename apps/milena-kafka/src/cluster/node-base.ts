@@ -1,7 +1,7 @@
 import { metadataLogConfig } from '@milena/config';
 import type { ServerConfig } from '@milena/config-schema';
 import type { Uuid } from '@milena/model';
-import { noMeter, noTracer, type Disk, type Platform } from '@milena/platform';
+import { createPauseGrace, noMeter, noTracer, type Disk, type Platform } from '@milena/platform';
 import { createMemoryStateStores, type MemoryNetwork } from '@milena/platform/memory';
 import { createNodeCompressor, createNodeRandom, PORTABLE_CODECS } from '@milena/platform-node/portable';
 import { createRaftDriver, formatStorage, ownMetaProperties } from '@milena/raft-driver';
@@ -55,7 +55,7 @@ export async function createNodeBase(around: ClusterEnvironment, { nodeId, serve
   const { options, clusterId, network, trueTime, activity, root } = around;
   const platform: Platform = {
     clock: trueTime,
-    timers: incarnation.timers(trueTime),
+    timers: { ...incarnation.timers(trueTime), pauseGrace: createPauseGrace(server.number('pause.grace.ms'), noMeter) },
     disk,
     tracer: noTracer,
     meter: noMeter,

@@ -14,6 +14,7 @@ export class NodeIncarnation {
 
   timers(timers: Timers): Timers {
     return {
+      pauseGrace: timers.pauseGrace,
       after: (delayMs, run) => {
         if (this.#isOver) return { cancel() {} };
         const cancel = this.#hold(() => timer.cancel());

@@ -1,4 +1,4 @@
-import type { Timer, Timers } from '@milena/platform';
+import { DEFAULT_PAUSE_GRACE, type Timer, type Timers } from '@milena/platform';
 
 /** The longest delay that setTimeout supports; a longer one would fire at once. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
@@ -11,6 +11,7 @@ const LONG_MS = 200;
  * process alive.
  */
 export const nodeTimers: Timers = {
+  pauseGrace: DEFAULT_PAUSE_GRACE,
   after(delayMs, run): Timer {
     if (delayMs === Infinity) return { cancel() {} };
     const dueMs = performance.now() + delayMs;

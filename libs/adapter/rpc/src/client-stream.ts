@@ -1,6 +1,6 @@
 import { status, type ClientDuplexStream, type StatusObject } from '@grpc/grpc-js';
 import { MalformedInput } from '@milena/bytes';
-import type { ChannelFailure, ChannelStream, Counter, StreamHandlers } from '@milena/platform';
+import type { ChannelFailure, ChannelStream, Counter, PauseGrace, StreamHandlers } from '@milena/platform';
 import { CANCELLED, channelFailure } from './channel-failure';
 import { rethrowOutside } from './pass-through';
 import { startResponseTimeout } from './response-timeout';
@@ -8,6 +8,7 @@ import { SendQueue } from './send-queue';
 
 export interface ClientStreamSettings {
   readonly connectTimeoutMs: number;
+  readonly pauseGrace: PauseGrace;
   readonly maxQueuedBytes: number;
   /** Counts the messages sent on the stream. */
   readonly requests: Counter;
@@ -29,12 +30,12 @@ class ClientStream implements ChannelStream {
   constructor(
     readonly call: Call,
     readonly handlers: StreamHandlers,
-    { connectTimeoutMs, maxQueuedBytes, requests }: ClientStreamSettings,
+    { connectTimeoutMs, pauseGrace, maxQueuedBytes, requests }: ClientStreamSettings,
   ) {
     this.#requests = requests;
     this.#queue = new SendQueue(call, maxQueuedBytes);
     const late: ChannelFailure = { reason: 'timeout', message: `failed to connect within ${connectTimeoutMs} ms` };
-    this.#cancelConnectTimeout = startResponseTimeout(connectTimeoutMs, () => this.#abort(late));
+    this.#cancelConnectTimeout = startResponseTimeout(connectTimeoutMs, pauseGrace, () => this.#abort(late));
     call.on('metadata', this.#cancelConnectTimeout);
     call.on('data', (message: Uint8Array) => this.#receive(message));
     call.on('end', () => {

@@ -5,6 +5,7 @@ import type {
   Channel,
   ChannelFailure,
   ChannelStream,
+  PauseGrace,
   StreamHandlers,
   UnaryOutcome,
 } from '@milena/platform';
@@ -35,6 +36,7 @@ export interface GrpcChannelSettings {
   readonly requests: RequestCounts;
   readonly grpcOnly: GrpcOnlyPeers;
   readonly connectTimeoutMs: number;
+  readonly pauseGrace: PauseGrace;
   readonly maxQueuedBytes: number;
   readonly maxReceiveBytes: number;
 }
@@ -122,7 +124,7 @@ export class GrpcChannel implements Channel {
               : { ok: false, error: channelFailure(error) },
           ),
       );
-      const cancelTimeout = startResponseTimeout(timeoutMs, () => {
+      const cancelTimeout = startResponseTimeout(timeoutMs, this.settings.pauseGrace, () => {
         const missing = this.isConnected ? 'response' : 'connection';
         abort({ reason: 'timeout', message: `no ${missing} within ${Math.round(timeoutMs)} ms` });
       });

@@ -1,5 +1,13 @@
 import type { ChannelOptions } from '@grpc/grpc-js';
-import { noMeter, noTracer, type Connector, type Meter, type Tracer } from '@milena/platform';
+import {
+  DEFAULT_PAUSE_GRACE,
+  noMeter,
+  noTracer,
+  type Connector,
+  type Meter,
+  type Timers,
+  type Tracer,
+} from '@milena/platform';
 import { createCallInstruments } from './call-instruments';
 import type { ClientTls } from './client-credentials';
 import { GrpcOnlyPeers } from './framed/grpc-only-peers';
@@ -12,6 +20,8 @@ export interface GrpcConnectorOptions {
   readonly tls: ClientTls | undefined;
   readonly tracer: Tracer | undefined;
   readonly meter: Meter | undefined;
+  /** How timeouts allow for a pause of this process. Default: that of `pause.grace.ms`, without metrics. */
+  readonly timers?: Pick<Timers, 'pauseGrace'>;
   /** Keep-alive ping interval of a connection with in-flight calls. Default: 5 s. */
   readonly keepAliveMs?: number;
   /** The connection is closed if a keep-alive ping gets no response within this time. Default: 5 s. */
@@ -63,6 +73,7 @@ export function createGrpcConnector(
     requests: createRequestCounts(meter),
     grpcOnly: new GrpcOnlyPeers(),
     connectTimeoutMs,
+    pauseGrace: options.timers?.pauseGrace ?? DEFAULT_PAUSE_GRACE,
     maxQueuedBytes,
     maxReceiveBytes: options.maxReceiveBytes ?? RECEIVE_BYTES_MAX,
   };

@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import type { Channel } from '@milena/platform';
+import { DEFAULT_PAUSE_GRACE, type Channel } from '@milena/platform';
 import { PREFACE } from './framed/framing';
 import { createGrpcConnector } from './grpc-connector';
 
@@ -36,13 +36,21 @@ async function whileStarved<T>(work: () => Promise<T>): Promise<T> {
 
 let server: ChildProcess;
 let channel: Channel;
+let lateRpcCount = 0;
+const pauseGrace = { ...DEFAULT_PAUSE_GRACE, lateRpcs: { add: () => void (lateRpcCount += 1) } };
 const call = (method: string, timeoutMs: number) => channel.unary(method, Buffer.alloc(0), { timeoutMs });
 
 /** Runs a server that prints its port in a child process, which keeps running while the spec is blocked. */
 async function connectTo(program: string, connectTimeoutMs: number): Promise<void> {
   server = spawn(process.execPath, ['-e', program], { cwd: __dirname, stdio: ['ignore', 'pipe', 'inherit'] });
   const [line] = (await once(server.stdout!, 'data')) as [Buffer];
-  const connector = createGrpcConnector({ tls: undefined, tracer: undefined, meter: undefined, connectTimeoutMs });
+  const connector = createGrpcConnector({
+    tls: undefined,
+    tracer: undefined,
+    meter: undefined,
+    timers: { pauseGrace },
+    connectTimeoutMs,
+  });
   channel = connector.connect({ host, port: Number(line.toString()) }, 'test');
 }
 
@@ -55,16 +63,26 @@ describe('the timeout of a call', () => {
   beforeEach(async () => {
     await connectTo(GRPC_SERVER, 10_000);
     await call(DEADLINE, 10_000);
+    lateRpcCount = 0;
   });
 
   it('does not expire before a starved caller has sent the request and read the response', async () => {
     expect(await whileStarved(() => call(DEADLINE, TURN_MS / 2))).toMatchObject({ ok: true });
+    expect(lateRpcCount).toBe(1);
+  });
+
+  it('expires for a starved caller without a pause grace', async () => {
+    pauseGrace.durationMs = 0;
+    const outcome = await whileStarved(() => call(DEADLINE, TURN_MS / 2));
+    pauseGrace.durationMs = 1_000;
+    expect(outcome).toMatchObject({ error: { reason: 'timeout' } });
   });
 
   it('expires for a starved caller if the server has stopped', async () => {
     server.kill('SIGSTOP');
     const error = { reason: 'timeout', message: 'no response within 50 ms' };
     expect(await whileStarved(() => call(DEADLINE, 50))).toEqual({ ok: false, error });
+    expect(lateRpcCount).toBe(0);
   });
 
   it.each([30_000.5, 99_999_999, 100_000_000])('reaches the server as a deadline in %d ms', async (timeoutMs) => {

@@ -1,4 +1,5 @@
 import { BatchingSender } from './batching-sender';
+import { DEFAULT_PAUSE_GRACE } from './pause-grace';
 
 /** A sender that retries failed batches of at most two entries. The spec fires its timers and completes its requests. */
 function setUp() {
@@ -8,6 +9,7 @@ function setUp() {
   let complete: (isOk: boolean) => void = () => {};
   const sender: BatchingSender<string, number, boolean> = new BatchingSender({
     timers: {
+      pauseGrace: DEFAULT_PAUSE_GRACE,
       after(delayMs, run) {
         delays.push(delayMs);
         onTimer = run;

@@ -1,7 +1,9 @@
 import { DeadlineTimer } from './deadline-timer';
+import { DEFAULT_PAUSE_GRACE } from './pause-grace';
 
 /** A timer whose process can be paused, so that time passes while nothing runs. */
-function setUp() {
+function setUp({ durationMs } = { durationMs: 1_000 }) {
+  const postponed: number[] = [];
   let nowMs = 0;
   let nextMs: number | undefined = 10_000;
   let pending: { readonly atMs: number; readonly run: () => void } | undefined;
@@ -9,6 +11,7 @@ function setUp() {
   const timer = new DeadlineTimer({
     clock: { monotonicMs: () => nowMs },
     timers: {
+      pauseGrace: { ...DEFAULT_PAUSE_GRACE, durationMs, postponedDeadlines: { add: () => postponed.push(nowMs) } },
       after(delayMs, run) {
         const event = { atMs: nowMs + delayMs, run };
         pending = event;
@@ -37,6 +40,7 @@ function setUp() {
   return {
     timer,
     runs,
+    postponed,
     passTo,
     nextAt: (atMs: number | undefined) => (nextMs = atMs),
     /** Pauses the process until `toMs`. */
@@ -75,5 +79,25 @@ describe('DeadlineTimer', () => {
     expect(runs).toEqual([]);
     passTo(24_000);
     expect(runs).toEqual([24_000]);
+  });
+
+  it('postpones each deadline only once in a process that keeps stalling', () => {
+    const { timer, runs, postponed, nextAt, pauseUntil } = setUp();
+    timer.schedule();
+    pauseUntil(12_000);
+    pauseUntil(14_000);
+    nextAt(14_100);
+    timer.schedule();
+    pauseUntil(16_000);
+    pauseUntil(18_000);
+    expect({ postponed, runs }).toEqual({ postponed: [12_000, 16_000], runs: [14_000, 18_000] });
+  });
+
+  it.each([0, 3_000])('enforces a deadline %i ms after a pause if that is the configured grace', (durationMs) => {
+    const { timer, runs, passTo, pauseUntil } = setUp({ durationMs });
+    timer.schedule();
+    pauseUntil(12_000);
+    passTo(60_000);
+    expect(runs).toEqual([12_000 + durationMs]);
   });
 });

@@ -5,8 +5,6 @@ import type { Timer, Timers } from './timers';
  * A timer that fires this late indicates that the process was paused: stopped, starved of CPU or in garbage collection.
  */
 const PAUSE_THRESHOLD_MS = 500;
-/** Grace period after a pause, in which queued requests are processed before deadlines are enforced again. */
-const CATCH_UP_MS = 1_000;
 
 export interface DeadlineTimerOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>;
@@ -18,12 +16,14 @@ export interface DeadlineTimerOptions {
 }
 
 /**
- * Calls `onDue` at the next deadline. After the process was paused, it suspends deadlines briefly, so that peers whose
- * heartbeats are waiting in socket buffers are not timed out.
+ * Calls `onDue` at the next deadline. After the process was paused, it waits for `pause.grace.ms`, so that peers whose
+ * heartbeats are waiting in socket buffers are not timed out. A deadline is postponed only once, so a process that
+ * keeps stalling still enforces it.
  */
 export class DeadlineTimer {
   #timer: { readonly atMs: number; readonly timer: Timer } | undefined;
-  #notBeforeMs = 0;
+  /** The end of the last grace period. */
+  #notBeforeMs = -Infinity;
   #isClosed = false;
 
   constructor(private readonly options: DeadlineTimerOptions) {}
@@ -37,7 +37,7 @@ export class DeadlineTimer {
     const atMs = Math.max(deadlineMs, this.#notBeforeMs, nowMs);
     if (this.#timer !== undefined && this.#timer.atMs <= atMs) return;
     this.#timer?.timer.cancel();
-    this.#timer = { atMs, timer: timers.after(atMs - nowMs, () => this.#fired(atMs)) };
+    this.#timer = { atMs, timer: timers.after(atMs - nowMs, () => this.#fired(atMs, deadlineMs)) };
   }
 
   /** Cancels the timer permanently. */
@@ -47,11 +47,15 @@ export class DeadlineTimer {
     this.#timer = undefined;
   }
 
-  #fired(atMs: number): void {
+  #fired(atMs: number, deadlineMs: number): void {
     this.#timer = undefined;
     const nowMs = this.options.clock.monotonicMs();
-    if (nowMs - atMs > PAUSE_THRESHOLD_MS) this.#notBeforeMs = nowMs + CATCH_UP_MS;
-    else this.options.onDue();
+    const { durationMs, postponedDeadlines } = this.options.timers.pauseGrace;
+    const hadGrace = deadlineMs <= this.#notBeforeMs;
+    if (nowMs - atMs > PAUSE_THRESHOLD_MS && durationMs > 0 && !hadGrace) {
+      this.#notBeforeMs = nowMs + durationMs;
+      postponedDeadlines.add(1);
+    } else this.options.onDue();
     this.schedule();
   }
 }

@@ -3,6 +3,7 @@ export { callIdInSeries, isCallId, parseCallId, type CallSequence } from './call
 export type { Cipher } from './cipher';
 export type { Clock } from './clock';
 export { DeadlineTimer } from './deadline-timer';
+export { createPauseGrace, DEFAULT_PAUSE_GRACE, type PauseGrace } from './pause-grace';
 export { pause, sleep, type Timer, type Timers } from './timers';
 export type { Random } from './random';
 export type { CompressionCodec, Compressor, DecompressionFailure, InlineDecompression } from './compressor';

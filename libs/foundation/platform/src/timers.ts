@@ -1,3 +1,5 @@
+import type { PauseGrace } from './pause-grace';
+
 /** A scheduled timer. Cancelling a timer that has fired or was already cancelled does nothing. */
 export interface Timer {
   cancel(): void;
@@ -5,6 +7,8 @@ export interface Timer {
 
 /** Schedules functions to run after a delay. */
 export interface Timers {
+  /** How the timeouts that use these timers allow for a pause of the process. */
+  readonly pauseGrace: PauseGrace;
   /** Runs `run` once, no earlier than `delayMs` from now on the monotonic clock, and never synchronously. */
   after(delayMs: number, run: () => void): Timer;
 }

@@ -1,8 +1,12 @@
 import type { Registrar } from '@milena/broker-server';
 import type { Connector, Platform, ServiceHost } from '@milena/platform';
-import { createNodePlatform } from '@milena/platform-node';
 import { ownMetaProperties, type MetadataLog, type MetaProperties } from '@milena/raft-driver';
-import { createObserverNode, type NodeSecurity, type RoleOptions } from '@milena/service-process';
+import {
+  createServicePlatform,
+  createObserverNode,
+  type NodeSecurity,
+  type RoleOptions,
+} from '@milena/service-process';
 
 /**
  * The metadata log that a broker follows. `registrar` is set if the broker does not register with the active controller
@@ -45,7 +49,7 @@ export function quorumMetadata({
   node: shared,
   onFatal,
 }: MetadataSourceOptions): MetadataSource {
-  const platform = shared?.platform ?? createNodePlatform(outputs);
+  const platform = shared?.platform ?? createServicePlatform(config, outputs);
   const { metadataDir, nodeId, file: configFile } = config;
   const storage = ownMetaProperties(platform.disk, metadataDir, { nodeId, configFile });
   const node = shared ?? createObserverNode({ config, security, platform, onFatal });

@@ -1,10 +1,9 @@
 import type { NodeConfig } from '@milena/config';
 import { invariant } from '@milena/model';
 import type { Platform, ServiceHost } from '@milena/platform';
-import { createNodePlatform } from '@milena/platform-node';
 import { ownMetaProperties, type MetaProperties } from '@milena/raft-driver';
 import { createGrpcConnector } from '@milena/rpc';
-import { formatObserverStorage } from '@milena/service-process';
+import { createServicePlatform, formatObserverStorage } from '@milena/service-process';
 import {
   createZookeeperNode,
   zookeeperAccess,
@@ -34,7 +33,7 @@ export class ZookeeperMetadata implements MetadataSource {
     invariant(config.zookeeper !== undefined, 'a broker in ZooKeeper mode must have a ZooKeeper configuration', {
       nodeId: config.nodeId,
     });
-    this.platform = createNodePlatform(outputs);
+    this.platform = createServicePlatform(config, outputs);
     this.connector = createGrpcConnector({ ...this.platform, ...options.security.connectorOptions() });
     this.#config = config;
     this.#zookeeper = zookeeperAccess(config.zookeeper, createPacketConnector(config.zookeeper));

@@ -3,7 +3,6 @@ import type { RestartCheck } from '@milena/controller';
 import { createControllerServer, znodeWriteLimits, type ControllerServer } from '@milena/controller-server';
 import { invariant, MILENA_VERSION, type Endpoint } from '@milena/model';
 import { NodeRelay } from '@milena/node-service';
-import { createNodePlatform } from '@milena/platform-node';
 import { createRaftDriver, metadataDir, ownMetaProperties, readBootstrapCheckpoint } from '@milena/raft-driver';
 import {
   createGrpcConnector,
@@ -14,7 +13,13 @@ import {
   type GrpcServer,
   type HealthService,
 } from '@milena/rpc';
-import { InSyncLatch, NodeSecurity, type RoleOptions, type ServiceNode } from '@milena/service-process';
+import {
+  createServicePlatform,
+  InSyncLatch,
+  NodeSecurity,
+  type RoleOptions,
+  type ServiceNode,
+} from '@milena/service-process';
 import { zookeeperAccess } from '@milena/zookeeper-controller-server';
 import { createPacketConnector } from '@milena/packet-sockets';
 import { createMigrationDriver, type MigrationDriver } from '@milena/zookeeper-migration';
@@ -40,12 +45,12 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
   const { config, outputs, onFatal, security = new NodeSecurity(config, outputs.logger) } = options;
   const listener = config.listeners.controller;
   invariant(listener !== undefined, 'a controller must have a controller listener', { nodeId: config.nodeId });
-  const platform = createNodePlatform(outputs);
+  const platform = createServicePlatform(config, outputs);
   const storage = ownMetaProperties(platform.disk, config.metadataDir, {
     nodeId: config.nodeId,
     configFile: config.file,
   });
-  const connector = createGrpcConnector({ ...outputs, ...security.connectorOptions() });
+  const connector = createGrpcConnector({ ...platform, ...security.connectorOptions() });
   const health = createHealthService();
   const { requestBytesMax, batchBytesMax } = znodeWriteLimits(config.server);
   const server = createGrpcServer({

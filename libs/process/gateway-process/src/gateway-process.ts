@@ -5,9 +5,9 @@ import { createActiveControllerChannel, type ActiveControllerChannel } from '@mi
 import { createRequestValidator, GatewayServer, REQUEST_BYTES_MAX } from '@milena/gateway-server';
 import { invariant } from '@milena/model';
 import { BackgroundTask } from '@milena/platform';
-import { createNodePlatform } from '@milena/platform-node';
 import { createSchemaEngine, SHARED_ENGINE_LIMITS } from '@milena/schema-formats';
 import {
+  createServicePlatform,
   ApiListeners,
   createNodeAttachment,
   createObserverNode,
@@ -65,7 +65,8 @@ export class GatewayProcess {
     const { admin } = config.endpoints;
     invariant(admin !== undefined, 'a gateway must have admin listeners', { nodeId: config.nodeId });
     this.#node =
-      options.node ?? createObserverNode({ config, security, platform: createNodePlatform(outputs), onFatal });
+      options.node ??
+      createObserverNode({ config, security, platform: createServicePlatform(config, outputs), onFatal });
     this.#attachment = createNodeAttachment(options, this.#node);
     const { platform, connector, metadataLog } = this.#node;
     const { bootstrap } = config.quorum;

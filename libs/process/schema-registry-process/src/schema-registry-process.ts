@@ -2,10 +2,10 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { KafkaClient } from '@milena/kafka-client';
 import { endpointText, invariant } from '@milena/model';
 import { BackgroundTask } from '@milena/platform';
-import { createNodePlatform } from '@milena/platform-node';
 import { SchemaService } from '@milena/proto/admin/schema';
 import { serveGrpc, type SchemaRegistryServer } from '@milena/schema-registry-server';
 import {
+  createServicePlatform,
   ApiListeners,
   createNodeAttachment,
   createObserverNode,
@@ -50,7 +50,8 @@ export class SchemaRegistryProcess {
     const endpoints = config.endpoints.registry;
     invariant(endpoints !== undefined, 'a schema registry must have listeners', { nodeId: config.nodeId });
     this.#node =
-      options.node ?? createObserverNode({ config, security, platform: createNodePlatform(outputs), onFatal });
+      options.node ??
+      createObserverNode({ config, security, platform: createServicePlatform(config, outputs), onFatal });
     this.#attachment = createNodeAttachment(options, this.#node, endpointText(endpoints.advertised));
     const metadata = (this.#metadata = new FollowedMetadata(this.#node, config.server));
     const { platform } = this.#node;

@@ -25,3 +25,4 @@ export {
   type IdentifyCaller,
 } from './api-listeners/identify-callers';
 export { whyNoQuorum } from './api-listeners/why-no-quorum';
+export { createServicePlatform } from './service-platform';

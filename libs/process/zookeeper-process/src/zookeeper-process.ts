@@ -7,7 +7,6 @@ import {
   type CallSeries,
 } from '@milena/controller-client';
 import { invariant, success, type Endpoint } from '@milena/model';
-import { createNodePlatform } from '@milena/platform-node';
 import { snapshotTriggers } from '@milena/raft-driver';
 import {
   createGrpcServer,
@@ -18,6 +17,7 @@ import {
   type HealthService,
 } from '@milena/rpc';
 import {
+  createServicePlatform,
   createNodeAttachment,
   createObserverNode,
   NodeSecurity,
@@ -54,7 +54,8 @@ export class ZookeeperProcess {
     const endpoints = config.endpoints.zookeeper;
     invariant(endpoints !== undefined, 'a shim must have listeners', { nodeId: config.nodeId });
     this.#node =
-      options.node ?? createObserverNode({ config, security, platform: createNodePlatform(outputs), onFatal });
+      options.node ??
+      createObserverNode({ config, security, platform: createServicePlatform(config, outputs), onFatal });
     this.#attachment = createNodeAttachment(options, this.#node);
     const { platform, connector, metadataLog } = this.#node;
     this.#channel = createActiveControllerChannel({

@@ -2,9 +2,13 @@ import { createBrokerProcess } from '@milena/broker-process';
 import { createControllerProcess } from '@milena/controller-process';
 import { GatewayProcess } from '@milena/gateway-process';
 import { STATELESS_ROLES, type StatelessRole } from '@milena/model';
-import { createNodePlatform } from '@milena/platform-node';
 import { SchemaRegistryProcess } from '@milena/schema-registry-process';
-import { createObserverNode, type ServiceNode, type ServiceParts } from '@milena/service-process';
+import {
+  createServicePlatform,
+  createObserverNode,
+  type ServiceNode,
+  type ServiceParts,
+} from '@milena/service-process';
 import type { Service } from '@milena/telemetry';
 import { ZookeeperProcess } from '@milena/zookeeper-process';
 
@@ -69,7 +73,7 @@ function createNodeBase(parts: ServiceParts): NodeBase {
     const controller = createControllerProcess({ ...parts, isDirLocked });
     return { node: controller.node, controller, start: () => controller.start(), stop: () => controller.stop() };
   }
-  const node = createObserverNode({ ...parts, platform: createNodePlatform(outputs) });
+  const node = createObserverNode({ ...parts, platform: createServicePlatform(config, outputs) });
   const { metadataLog } = node;
   let starting: Promise<void> | undefined;
   return {

@@ -59,7 +59,9 @@ export function openFramedStream(call: FramedCall, handlers: StreamHandlers): Ch
   const socket = connectTo(call, onread);
   const stream = new FramedStream(socket, handlers, call.maxQueuedBytes);
   const message = `failed to connect within ${connectTimeoutMs} ms`;
-  const cancelTimeout = startResponseTimeout(connectTimeoutMs, () => stream.fail({ reason: 'timeout', message }));
+  const cancelTimeout = startResponseTimeout(connectTimeoutMs, call.pauseGrace, () =>
+    stream.fail({ reason: 'timeout', message }),
+  );
   socket.on('close', cancelTimeout);
   stream.send(Buffer.from(method));
   return {

@@ -230,6 +230,16 @@ export const SERVICE_KEYS = {
     doc: "Size up to which a busy process grows the young generation of V8's heap, which has 2 MiB in an idle process. A larger one is collected less often, but fits the CPU's caches less well.",
     differs: 'Not a Kafka config.',
   },
+  'pause.grace.ms': {
+    type: 'int',
+    default: '1000',
+    min: 0,
+    unit: 'milliseconds',
+    scope: 'all',
+    update: 'read-only',
+    doc: 'Time in milliseconds for which a process that was paused for more than 500 ms reads its queued messages before it times out brokers, group members, ZooKeeper sessions and fetches. Each deadline is postponed once. With 0, these deadlines and the timeouts of internal RPCs are enforced at once.',
+    differs: 'Not a Kafka config.',
+  },
   'monitor.listeners': {
     type: 'list',
     default: 'HTTP://localhost:9404',

@@ -20,6 +20,7 @@ export function createPausableTimers(timers: Timers): PausableTimers {
       return paused;
     },
     timers: {
+      pauseGrace: timers.pauseGrace,
       after(delayMs, run): Timer {
         let cancelled = false;
         const fire = (): void => {

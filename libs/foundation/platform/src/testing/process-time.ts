@@ -35,6 +35,7 @@ export function createProcessTime({ clock, timers, wallOffsetMs = 0, rate = 1 }:
       monotonicMs: () => clock.monotonicMs() + driftMs(),
     },
     timers: {
+      pauseGrace: timers.pauseGrace,
       after(delayMs, run) {
         if (!alive) return deadTimer;
         return timers.after(delayMs / rate, () => {

@@ -1,5 +1,6 @@
 import { invariant, timestampMs } from '@milena/model';
 import type { Clock } from '../clock';
+import { DEFAULT_PAUSE_GRACE } from '../pause-grace';
 import type { Timer, Timers } from '../timers';
 import { EventHeap, type TimedEvent } from './event-heap';
 
@@ -77,6 +78,7 @@ class HeapTime implements VirtualTime {
   };
 
   readonly timers: Timers = {
+    pauseGrace: DEFAULT_PAUSE_GRACE,
     after: (delayMs, run): Timer => {
       invariant(!Number.isNaN(delayMs), 'a delay is a number');
       const delay = delayMs > 0 ? Math.max(delayMs, LEAST_DELAY_MS) : 0;
