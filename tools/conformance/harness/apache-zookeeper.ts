@@ -16,14 +16,15 @@ const briefly = ['-XX:TieredStopAtLevel=1'];
 
 /**
  * Starts one server or an ensemble, and resolves when they serve. `set` adds to their configuration, `javaOptions` are
- * for benchmarks. `stop` also deletes their data.
+ * for benchmarks. Their data is in a new directory in `parent`. `stop` also deletes it.
  */
 export async function startApacheZookeeper({
   set = {},
   servers: count = 1,
   javaOptions = briefly,
-}: { set?: AnyProperties; servers?: number; javaOptions?: readonly string[] | undefined } = {}) {
-  const directory = temporaryDirectory('apache-zookeeper');
+  parent,
+}: { set?: AnyProperties; servers?: number; javaOptions?: readonly string[] | undefined; parent?: string } = {}) {
+  const directory = temporaryDirectory('apache-zookeeper', parent);
   const servers = [];
   for (let id = 1; id <= count; id += 1)
     servers.push({ id, port: await reservePort(), ports: `${await reservePort()}:${await reservePort()}` });

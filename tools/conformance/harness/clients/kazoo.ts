@@ -27,11 +27,19 @@ interface KazooResults {
   delete: boolean;
   sync: string;
   follow: null;
+  /** Starts to acquire a lock. Its path appears in `locks` when the session has it. */
+  lock: null;
+  unlock: boolean;
   session: string;
   stop: null;
 }
 
-type KazooLine = KazooResponse | { event: string; path: string } | { followed: string[] } | { connection: string };
+type KazooLine =
+  | KazooResponse
+  | { event: string; path: string }
+  | { followed: string[] }
+  | { locked: string }
+  | { connection: string };
 
 export type KazooSession = Awaited<ReturnType<typeof startKazoo>>;
 
@@ -42,7 +50,8 @@ export async function startKazoo(hosts: string, { timeoutMs = 6_000 } = {}) {
   const events: { event: string; path: string; at: number }[] = [];
   const connections: string[] = [];
   const followed: { followed: string[]; at: number }[] = [];
-  const session = { events, connections, followed, request, result, kill: () => child.kill('SIGKILL') };
+  const locks: string[] = [];
+  const session = { events, connections, followed, locks, request, result, kill: () => child.kill('SIGKILL') };
   const waiting = new Map<number, (response: KazooResponse) => void>();
   let output = '';
   let next = 0;
@@ -54,6 +63,7 @@ export async function startKazoo(hosts: string, { timeoutMs = 6_000 } = {}) {
     if ('id' in line) waiting.get(line.id)?.(line);
     else if ('event' in line) session.events.push({ ...line, at: performance.now() });
     else if ('followed' in line) session.followed.push({ ...line, at: performance.now() });
+    else if ('locked' in line) session.locks.push(line.locked);
     else session.connections.push(line.connection);
   });
 

@@ -3,6 +3,7 @@
     {"id": 1, "op": "children", "path": "/brokers/ids", "watch": true}
     {"id": 1, "result": ["1", "2"], "stat": {...}}        the response, or {"id": 1, "error": "NoNodeError"}
     {"event": "CHILD", "state": "CONNECTED", "path": "/brokers/ids"}
+    {"locked": "/lock"}
     {"connection": "SUSPENDED"}
 """
 import json
@@ -13,6 +14,7 @@ from kazoo.client import KazooClient
 
 hosts, timeout = sys.argv[1], float(sys.argv[2])
 lock = threading.Lock()
+lock_recipes = {}
 
 
 def say(**line):
@@ -60,6 +62,12 @@ def perform(command):
     if op == "follow":  # the recipe that sets its watch again after every event and every reconnection
         client.ChildrenWatch(path, lambda children: say(followed=sorted(children), path=path))
         return None, None
+    if op == "lock":
+        recipe = lock_recipes[path] = client.Lock(path)
+        threading.Thread(target=lambda: recipe.acquire() and say(locked=path), daemon=True).start()
+        return None, None
+    if op == "unlock":
+        return lock_recipes.pop(path).release(), None
     if op == "session":
         return "0x%x" % client.client_id[0], None
     if op == "stop":
