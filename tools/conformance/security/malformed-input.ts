@@ -18,11 +18,13 @@ export const title =
   '10,000 connections send malformed input: no process crashes, clients are served, memory and descriptors are freed';
 export const needs = ['kcat', 'python', 'grpcurl'];
 export const tier = 'rotation';
-export const timeoutMs = 180_000;
+export const timeoutMs = 720_000;
 export const isAlone = true;
 
 const topic = 'unbothered';
 const connections = 10_000;
+/** The attack is limited by the CPU, and its rate is not under test. This limit only ends an attack that hangs. */
+const attackWithinSeconds = 600;
 const calmWithinMs = 30_000;
 const rssGrowthMib = 32;
 const brokerRssGrowthMib = 20;
@@ -135,7 +137,7 @@ export async function run(note: Note) {
     const baseline = footprints(cluster);
 
     const seed = random.below(2 ** 31);
-    const outcome = await attack({ targets: targets(cluster), connections, seconds: 120, seed });
+    const outcome = await attack({ targets: targets(cluster), connections, seconds: attackWithinSeconds, seed });
     note(`attack: ${JSON.stringify(outcome)}`);
     expect(outcome.connections === connections, `only ${outcome.connections} connections in time (seed ${seed})`);
     for (const { role, id } of cluster.ready.processes) expect(cluster.isAlive(role, id), `${role} ${id} is gone`);
