@@ -5,6 +5,7 @@ export const ZOOKEEPER_BUGS: PatchedBug[] = [
   {
     bug: 'sessions renewed by a deposed controller',
     profile: 'zookeeper',
+    spec: 'znodes/session-expiry.spec.ts',
     patches: [
       {
         file: 'renew-zookeeper-sessions-api.ts',
@@ -16,12 +17,13 @@ export const ZOOKEEPER_BUGS: PatchedBug[] = [
   {
     bug: 'a new controller grants sessions no full timeout',
     profile: 'zookeeper',
+    spec: 'znodes/session-expiry.spec.ts',
     patches: [
       {
         file: 'znodes/session-expiry.ts',
         after: 'restart(this.controller.latestImage.znodes,',
         find: 'this.controller.nowMs()',
-        replace: 'this.controller.nowMs() - 1_500',
+        replace: 'this.controller.nowMs() - 6_000',
       },
     ],
   },
