@@ -3,8 +3,8 @@ import type { PatchedBug } from '../apply-patches.ts';
 
 export const ZOOKEEPER_BUGS: PatchedBug[] = [
   {
+    // No profile: it needs a long partition that leaves a shim with the deposed controller, and no such seed is known.
     bug: 'sessions renewed by a deposed controller',
-    profile: 'zookeeper',
     spec: 'znodes/session-expiry.spec.ts',
     patches: [
       {
@@ -17,7 +17,6 @@ export const ZOOKEEPER_BUGS: PatchedBug[] = [
   {
     bug: 'a new controller grants sessions no full timeout',
     profile: 'zookeeper',
-    spec: 'znodes/session-expiry.spec.ts',
     patches: [
       {
         file: 'znodes/session-expiry.ts',
