@@ -1,5 +1,4 @@
-import { existsSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
+import { access, mkdir, rm } from 'node:fs/promises';
 import { StateStoreError, type Logger, type StateStore, type StateStores } from '@milena/platform';
 import { RocksDbStore } from './rocksdb-store';
 import type RocksDB from 'rocksdb-native';
@@ -58,7 +57,11 @@ async function openOrRecreate(dir: string, logger: Logger): Promise<RocksDB> {
  */
 export function createRocksDbStateStores({ logger }: { readonly logger: Logger }): StateStores {
   return {
-    has: existsSync,
+    has: (dir) =>
+      access(dir).then(
+        () => true,
+        () => false,
+      ),
     async open(dir: string): Promise<StateStore> {
       return new RocksDbStore(await openOrRecreate(dir, logger), dir);
     },

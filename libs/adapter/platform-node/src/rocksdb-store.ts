@@ -10,12 +10,11 @@ import type RocksDB from 'rocksdb-native';
 
 /**
  * A state store on an open RocksDB database. Every batch is destroyed even on failure, because closing the database
- * waits forever for an open batch. Writes are submitted one at a time, because RocksDB's threads do not preserve the
- * order of batches.
+ * waits forever for an open batch. Calls are submitted one at a time, because RocksDB's threads do not preserve the
+ * order of batches, and so that a store on a stalled disk occupies only one thread of the pool.
  */
-/** A `StateStore` on an open RocksDB database. */
 export class RocksDbStore implements StateStore {
-  #changes: Promise<void> = Promise.resolve();
+  #calls: Promise<unknown> = Promise.resolve();
   #failure: unknown;
   #closed: Promise<void> | undefined;
 
@@ -56,13 +55,15 @@ export class RocksDbStore implements StateStore {
   }
 
   close(): Promise<void> {
-    this.#closed ??= this.#changes.then(() => this.database.close());
+    this.#closed ??= this.#calls.then(() => this.database.close());
     return this.#closed;
   }
 
   #call<T>(operation: string, run: () => Promise<T>): Promise<T> {
     if (this.#closed !== undefined) return Promise.reject(new StateStoreError('CLOSED', this.dir, operation));
-    return run().catch((cause: unknown) => {
+    const done = this.#calls.then(run);
+    this.#calls = done.catch(() => undefined);
+    return done.catch((cause: unknown) => {
       throw new StateStoreError('IO', this.dir, operation, { cause });
     });
   }
@@ -72,14 +73,13 @@ export class RocksDbStore implements StateStore {
    * that was lost.
    */
   #change(operation: string, run: () => Promise<void>): Promise<void> {
-    const done = this.#call(operation, () =>
-      this.#changes.then(() => {
-        if (this.#failure !== undefined)
-          throw new Error('an earlier write to the state store failed', { cause: this.#failure });
-        return run();
-      }),
-    );
-    this.#changes = done.catch((error: unknown) => void (this.#failure ??= error));
-    return done;
+    return this.#call(operation, async () => {
+      if (this.#failure !== undefined)
+        throw new Error('an earlier write to the state store failed', { cause: this.#failure });
+      await run().catch((error: unknown) => {
+        this.#failure = error;
+        throw error;
+      });
+    });
   }
 }

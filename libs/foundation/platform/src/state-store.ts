@@ -50,7 +50,7 @@ export const MAX_RANGE_ENTRIES = 1000;
 /** Opens state stores, one per directory. */
 export interface StateStores {
   /** Whether a store was opened in this directory before, and so may contain data. */
-  has(dir: string): boolean;
+  has(dir: string): Promise<boolean>;
   /**
    * Opens the store in a directory, creating it if necessary. An unreadable store is deleted and re-created empty, and
    * the caller rebuilds it from the log. Rejects with LOCKED if the directory is already open.

@@ -63,7 +63,7 @@ export class CoordinatorStore {
   /** Returns the partitions that have stored state; undefined if the store is unavailable. */
   async partitions(): Promise<readonly number[] | undefined> {
     const { stateStores, dir } = this.options;
-    if (this.#store === undefined && !stateStores.has(dir)) return [];
+    if (this.#store === undefined && !(await stateStores.has(dir))) return [];
     // One call is enough: a broker never has more partitions of one topic than that.
     const range = { gte: Buffer.of(MANIFESTS_TABLE), lt: Buffer.of(MANIFESTS_TABLE + 1) };
     const entries = await this.#attempt('range', (store) => store.range(range));

@@ -120,6 +120,7 @@ class Fixture {
     const { log, store, time } = this;
     return new StoreApplier<Image>({
       partition: { topicPartition: TOPIC_PARTITION, topicId: TOPIC_ID, log, readableEnd: () => log.logEndOffset },
+      stallTimeoutMs: 5000,
       emptyImage: new Map(),
       replay: (image, entries) => {
         this.replayed += entries.length;
@@ -266,4 +267,11 @@ test('closing the applier does not wait for the rest of a load', async () => {
   });
   expect(await fixture.time.resolve(loaded)).toEqual(NOTHING);
   expect(fixture.replayed).toBeLessThan(3000);
+});
+
+test('a coordinator loads from its log while the store is stalled', async () => {
+  const fixture = new Fixture();
+  await fixture.commit(records(3, 1));
+  fixture.stateStores.open = () => new Promise(() => undefined);
+  expect(await fixture.restartAndLoad()).toEqual(NOTHING);
 });

@@ -20,6 +20,8 @@ export interface StoreApplierOptions<Image> extends TaskPlatform {
   readonly logger: Logger;
   /** Resolves when a previous replica of the same partition has been deleted from the store. */
   readonly after: Promise<void>;
+  /** `log.dir.stall.timeout.ms`: for how long `load` waits for one read of the store. */
+  readonly stallTimeoutMs: number;
 }
 
 /**
@@ -51,16 +53,30 @@ export class StoreApplier<Image> {
 
   /**
    * Loads the stored image, awaiting `pause` between reads. The image is empty if the store has none that is intact and
-   * matches the log, or if the applier is closed meanwhile.
+   * matches the log, if the applier is closed meanwhile, or if the store stalls: it may be on another disk than the log.
    */
   async load(pause: () => Promise<void>): Promise<ImageAt<Image>> {
-    let loaded: ImageAt<Image> = { image: this.options.emptyImage, ...LOG_BEGINNING };
-    await this.#enqueue(async () => {
-      loaded = (await this.#read(pause)) ?? loaded;
+    const { emptyImage, timers, stallTimeoutMs, logger, partition } = this.options;
+    const loaded = await new Promise<ImageAt<Image> | undefined>((resolve, reject) => {
+      let isAbandoned = false;
+      const abandon = (): void => {
+        isAbandoned = true;
+        logger.warn('coordinator store is stalled; loading from the full log', { ...partition.topicPartition });
+        resolve(undefined);
+      };
+      let timer = timers.after(stallTimeoutMs, abandon);
+      const onProgress = async (): Promise<void> => {
+        timer.cancel();
+        await pause();
+        if (!isAbandoned) timer = timers.after(stallTimeoutMs, abandon);
+      };
+      this.#enqueue(async () => resolve(isAbandoned ? undefined : await this.#read(onProgress)))
+        .finally(() => timer.cancel())
+        .catch(reject);
     });
     // Repair the store or bring it up to date, even if no record is ever committed again.
     this.committed();
-    return loaded;
+    return loaded ?? { image: emptyImage, ...LOG_BEGINNING };
   }
 
   /** Stops and deletes the partition's stored state, after its replica was removed from this broker. */

@@ -37,8 +37,8 @@ export class MemoryStateStores implements StateStores {
     this.#random = options.random ?? createSeededRandom(0);
   }
 
-  has(dir: string): boolean {
-    return this.#tables.has(dir);
+  has(dir: string): Promise<boolean> {
+    return Promise.resolve(this.#tables.has(dir));
   }
 
   async open(dir: string): Promise<StateStore> {

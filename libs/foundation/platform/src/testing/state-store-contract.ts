@@ -159,9 +159,9 @@ function describeLifecycle(current: Current): void {
       code: 'LOCKED',
       dir,
     });
-    expect([stateStores.has(dir), stateStores.has(`${dir}-other`)]).toEqual([true, false]);
+    expect([await stateStores.has(dir), await stateStores.has(`${dir}-other`)]).toEqual([true, false]);
     const other = await settle(stateStores.open(`${dir}-other`));
-    expect(stateStores.has(`${dir}-other`)).toBe(true);
+    expect(await stateStores.has(`${dir}-other`)).toBe(true);
     await expect(settle(other.get(bytes('a')))).resolves.toBeUndefined();
     await settle(other.close());
     await expect(textOf(current(), 'a')).resolves.toBe('mine');

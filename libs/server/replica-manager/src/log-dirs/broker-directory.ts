@@ -24,11 +24,14 @@ export class BrokerDirectory {
   readonly logs: LogDirectory;
   readonly diskSpace: DiskSpaceMonitor;
   readonly writes: WriteAdmission;
+  /** `log.dir.stall.timeout.ms`. */
+  readonly stallTimeoutMs: number;
   #failure: Error | undefined;
 
   constructor({ id, logs }: OpenedDirectory, options: BrokerDirectoryOptions) {
     this.id = id;
     this.logs = logs;
+    this.stallTimeoutMs = options.stallTimeoutMs;
     this.diskSpace = new DiskSpaceMonitor({ ...options, disk: logs.options.disk, path: logs.path });
     this.writes = new WriteAdmission({
       queue: logs.queue,
