@@ -15,7 +15,7 @@ export type { AbortedTransaction } from './segments/transaction-index';
 export { awaitFetch, fetchResult, type DeferredFetch, type FetchAttempt } from './fetch-records';
 export { openPartitionLog } from './open-partition-log';
 export type { RecoveryRules } from './recovery-rules';
-export type { LogDirectory } from './directory/log-directory';
+export type { LogDirectory, LogDirectoryOptions } from './directory/log-directory';
 export type { CheckpointedOffset } from './checkpoints/offset-checkpoint';
 export type { MissingRecords } from './checkpoints/missing-records';
 export { openLogDirectory } from './directory/open-log-directory';

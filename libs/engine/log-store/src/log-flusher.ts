@@ -7,7 +7,7 @@ import type { LogSegment } from './segments/log-segment';
 import type { PartitionMetadata } from './checkpoints/partition-metadata';
 import { segmentFileName } from './segments/segment-files';
 import type { SegmentList } from './segments/segment-list';
-import { replaceFile } from './checkpoints/small-file';
+import { parentDirectory, replaceFile } from './checkpoints/small-file';
 
 /** Name of the file that persists the leader epoch cache. */
 export const LEADER_EPOCH_FILE = 'leader-epoch-checkpoint';
@@ -66,7 +66,7 @@ export class LogFlusher {
    * unchanged since a clean shutdown, so everything is durable.
    */
   constructor(
-    private readonly log: FlushedLog,
+    private log: FlushedLog,
     recoveryPoint: Offset,
     { parents, isAsLeft }: { readonly parents: readonly string[]; readonly isAsLeft: boolean },
   ) {
@@ -98,6 +98,16 @@ export class LogFlusher {
    */
   stop(): void {
     this.#isStopped = true;
+  }
+
+  get isFlushing(): boolean {
+    return this.#running !== undefined || this.#queued !== undefined;
+  }
+
+  /** Reports that the partition directory was renamed to `dir`, within its parent. */
+  renamed(dir: string): void {
+    this.log = { ...this.log, dir };
+    this.#parents = [...new Set([...this.#parents, parentDirectory(dir)])];
   }
 
   /** Marks the log as failed. Every later call fails with `error`. */

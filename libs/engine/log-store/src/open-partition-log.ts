@@ -33,7 +33,7 @@ function unsyncedParents(disk: Disk, dir: string): readonly string[] {
  * Throws DiskError on I/O errors, and Error if recovery finds a message format other than v2.
  */
 export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
-  const { disk, dir, topicId, isRenamed = false } = options;
+  const { disk, dir, topicId } = options;
   const parents = unsyncedParents(disk, dir);
   disk.makeDirectory(dir);
   const loaded = undoInterruptedRestart(disk, dir, (wasInterrupted) =>
@@ -46,8 +46,7 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
   const { segments, epochs } = loaded;
   const queue = options.queue ?? inlineQueue(disk);
   const flushed = { disk, queue, dir, segments, epochs, metadata, logEndOffset: () => state.logEndOffset };
-  const isAsLeft = loaded.isAsLeft && !isRenamed;
-  const flusher = new LogFlusher(flushed, loaded.recoveryPoint, { parents, isAsLeft });
+  const flusher = new LogFlusher(flushed, loaded.recoveryPoint, { parents, isAsLeft: loaded.isAsLeft });
   for (const segment of loaded.rebuilt) flusher.rolled(segment);
   const state: LogState = {
     ...loaded,

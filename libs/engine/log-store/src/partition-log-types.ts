@@ -13,8 +13,8 @@ export interface PartitionLogOptions {
   readonly queue?: DiskQueue | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Path of the partition directory. It is created if missing. */
-  readonly dir: string;
+  /** Path of the partition directory. It is created if missing. `PartitionLog.renameTo` changes it. */
+  dir: string;
   readonly topicPartition: TopicPartition;
   /** The topic id, which is written to partition.metadata if the partition has none. */
   readonly topicId?: Uuid;
@@ -37,8 +37,6 @@ export interface PartitionLogOptions {
    * corrupt batches.
    */
   readonly cleanShutdown: boolean;
-  /** Whether the partition directory was just renamed. The first flush then makes the rename durable. */
-  readonly isRenamed?: boolean;
   /** Additional checks that the owner of the log applies to each batch during recovery. */
   readonly recoveryRules: RecoveryRules | undefined;
   /** Called when a truncation lowers the recovery point, so that the owner can update the checkpoint soon. */

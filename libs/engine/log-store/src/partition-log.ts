@@ -18,6 +18,7 @@ import type { Compaction, CompactionRequest } from './compaction/compaction-requ
 import { findCleanablePart } from './compaction/find-cleanable-part';
 import { deleteOldSegments, deleteRecordsBefore } from './segments/delete-segments';
 import { LogIntegrity } from './integrity/log-integrity';
+import { BackgroundLookup } from './disk-reads/background-lookup';
 import type { LogCorruption } from './disk-reads/read-verified';
 import { fetchRecords, type FetchAttempt } from './fetch-records';
 import type { LogConfig } from './log-config';
@@ -35,6 +36,7 @@ import type {
 import { abortedTransactions, offsetForTimestamp, offsetOfMaxTimestamp, readLog } from './query-log';
 import type { RemoteReader, TieredLog } from './remote-reads/remote-reader';
 import { maxTimestampOf, searchByTime, searchMaxTimestamp } from './remote-reads/search-remote';
+import { renameLog, type FormerLog } from './rename-log';
 import { rollLog } from './roll-log';
 import type { AbortedTransaction } from './segments/transaction-index';
 import { LogTiering } from './tiering/log-tiering';
@@ -50,6 +52,7 @@ import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
 export class PartitionLog {
   #isClosed = false;
   #tiering: LogTiering | undefined;
+  #firstTimestamps: BackgroundLookup | undefined;
 
   constructor(private readonly log: LogState) {}
 
@@ -414,9 +417,9 @@ export class PartitionLog {
     return deleteOldSegments(this.#working(), now, highWatermark);
   }
 
-  /** Returns the part of the log that is eligible for compaction. */
+  /** Returns the part of the log that is eligible for compaction. After a start, `delayMs` may be too low in the first call. */
   cleanable(bounds: CleanableBounds): CleanablePart {
-    return findCleanablePart(this.log, bounds);
+    return findCleanablePart(this.log, bounds, (this.#firstTimestamps ??= new BackgroundLookup(this.log)));
   }
 
   /**
@@ -450,6 +453,19 @@ export class PartitionLog {
    */
   flush(): Promise<Offset> {
     return this.log.flusher.flush();
+  }
+
+  /** Whether a flush is in progress, for example the one that follows a roll. */
+  get isFlushing(): boolean {
+    return this.log.flusher.isFlushing;
+  }
+
+  /**
+   * Renames the partition directory of a copy of `former` that is not flushing. The next flush makes that durable. Until the
+   * rename is written and durable, `writtenOffset` and `recoveryPoint` are at most those of `former`. Throws DiskError.
+   */
+  renameTo(dir: string, former: FormerLog): void {
+    renameLog(this.#working(), dir, former);
   }
 
   /** Reports that recovery-point-offset-checkpoint now durably contains this recovery point of the log. */

@@ -20,7 +20,7 @@ export function removeSegments(log: LogState, removed: readonly LogSegment[]): v
     log.segmentGaps.removeStale(log.segments);
   });
   for (const segment of removed) {
-    segment.remove().catch((error: unknown) => {
+    segment.remove(log.queue).catch((error: unknown) => {
       log.options.logger.error('failed to delete segment files; they stay on disk until the next start', {
         directory: log.options.dir,
         error,

@@ -26,6 +26,13 @@ export class UnwrittenAppends {
     if (this.#appends.push({ from, sequence }) === 1) this.queue.afterWritten(sequence, this.#advance);
   }
 
+  /** Makes the log count as unwritten from offset `from` on, until the changes that are queued now are executed. */
+  holdFrom(from: Offset): void {
+    const [first] = this.#appends;
+    if (first === undefined) this.appended(from);
+    else this.#appends = [{ from: minOffset(from, first.from), sequence: this.queue.queued }];
+  }
+
   /** Call when the log was truncated to `end`. */
   truncated(end: Offset): void {
     for (const append of this.#appends) append.from = minOffset(append.from, end);

@@ -15,8 +15,11 @@ export interface Disk {
   space(path: string): DiskSpace;
   /** Creates a directory and any missing parents. */
   makeDirectory(path: string): void;
-  /** Renames a file or directory, replacing any file at `to`. */
-  rename(from: string, to: string): void;
+  /**
+   * Renames a file or directory, replacing any file at `to`. With `mayBeGone`, a queue does not fail if it finds that another
+   * process has deleted the file.
+   */
+  rename(from: string, to: string, options?: { readonly mayBeGone: boolean }): void;
   /** Modification time of a file, in milliseconds since 1970: when it was created, written to or truncated last. */
   modifiedMs(path: string): number;
   /** Sets the modification time of a file. The next write changes it again. */
@@ -77,8 +80,9 @@ export interface DiskFile {
   /**
    * Like `pread`, but off the event loop, for data that may not be in the page cache. The caller must not use `target`
    * until the promise settles. Closing the file does not affect a read in flight. Rejects with DiskError.
+   * With `skipsCache`, bytes that were already written come from the file, even if this process has a copy (`cachedFrom`).
    */
-  read(target: Buffer, position: number): Promise<number>;
+  read(target: Buffer, position: number, options?: { readonly skipsCache: boolean }): Promise<number>;
   /** Writes all of `source` at `position`. */
   pwrite(source: Uint8Array, position: number): void;
   /** Truncates the file to `size`, or extends it with zeros. */

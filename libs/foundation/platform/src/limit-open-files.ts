@@ -30,7 +30,7 @@ export function limitOpenFiles(disk: Disk, pool: FilePool): Disk {
     isDirectory: (path) => disk.isDirectory(path),
     space: (path) => disk.space(path),
     makeDirectory: (path) => disk.makeDirectory(path),
-    rename: (from, to) => disk.rename(from, to),
+    rename: (from, to, options) => disk.rename(from, to, options),
     modifiedMs: (path) => disk.modifiedMs(path),
     setModifiedMs: (path, wallMs) => disk.setModifiedMs(path, wallMs),
     makeReadOnly: (path) => disk.makeReadOnly(path),

@@ -92,7 +92,7 @@ export class BackgroundScan {
 
   async #save(directory: BrokerDirectory, progress: ScanProgress): Promise<void> {
     this.#progress.set(directory, progress);
-    if (directory.failure === undefined) await writeScanCheckpoint(this.options.platform, directory.path, progress);
+    if (directory.failure === undefined) await writeScanCheckpoint(directory.logs.options, progress);
   }
 
   *#segmentsAfter(

@@ -1,4 +1,4 @@
-import { readTextFile, replaceFile } from '@milena/log-store';
+import { readTextFile, replaceFile, type LogDirectoryOptions } from '@milena/log-store';
 import { DiskError, type Platform } from '@milena/platform';
 
 const FILE = 'log-scrubber-checkpoint';
@@ -11,7 +11,10 @@ export interface ScanProgress {
   readonly last?: { readonly partition: string; readonly baseOffset: number };
 }
 
-/** Reads the progress of a log directory. Returns undefined if the file is missing or unreadable: a new pass begins. */
+/**
+ * Reads the progress of a log directory on the event loop, and so is only for the startup. Returns undefined if the file is
+ * missing or unreadable: a new pass begins.
+ */
 export function readScanCheckpoint({ disk }: Platform, directory: string): ScanProgress | undefined {
   try {
     const match = /^0\n(\d+)\n(?:(\S+) (\d+)\n)?$/.exec(readTextFile(disk, `${directory}/${FILE}`) ?? '');
@@ -27,8 +30,7 @@ export function readScanCheckpoint({ disk }: Platform, directory: string): ScanP
 
 /** Persists the progress of a log directory. A failure is only logged: it costs a repeated scan after a restart. */
 export async function writeScanCheckpoint(
-  { disk, logger }: Platform,
-  directory: string,
+  { disk, logger, path: directory }: LogDirectoryOptions,
   { beganMs, last }: ScanProgress,
 ): Promise<void> {
   const position = last === undefined ? '' : `${last.partition} ${last.baseOffset}\n`;

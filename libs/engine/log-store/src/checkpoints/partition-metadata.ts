@@ -28,7 +28,7 @@ export class PartitionMetadata {
   /** `topicId` is the id in partition.metadata, or the id to write once the partition directory exists. */
   constructor(
     private readonly disk: Disk,
-    private readonly dir: string,
+    public dir: string,
     { topicId, isDurable }: { readonly topicId: Uuid | undefined; readonly isDurable: boolean },
   ) {
     this.#topicId = topicId;

@@ -19,7 +19,7 @@ interface LoadedProducers {
 export class ProducerSnapshots {
   constructor(
     private readonly disk: Disk,
-    private readonly dir: string,
+    public dir: string,
     private readonly logger: Logger,
   ) {}
 

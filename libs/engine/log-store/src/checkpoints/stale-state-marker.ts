@@ -10,13 +10,14 @@ const STALE_STATE_FILE = 'stale-producer-state';
  */
 export class StaleStateMarker {
   #offset: Offset | undefined;
-  readonly #path: string;
 
   constructor(
     private readonly disk: Disk,
-    dir: string,
-  ) {
-    this.#path = `${dir}/${STALE_STATE_FILE}`;
+    public dir: string,
+  ) {}
+
+  get #path(): string {
+    return `${this.dir}/${STALE_STATE_FILE}`;
   }
 
   /** Reads the marker of an existing partition directory. If the file is corrupt, the entire log counts as stale. */

@@ -86,6 +86,11 @@ export class CleanedSegment {
     await this.disk.fsyncDirectory(this.like.dir);
   }
 
+  /** Returns the segment for the log, once the files have their final names. */
+  reopen(): LogSegment {
+    return this.#segment.reopen();
+  }
+
   /** Closes and deletes any files of the cleaned segment. */
   async abandon(): Promise<void> {
     await this.#close();

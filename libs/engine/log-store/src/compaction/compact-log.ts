@@ -67,7 +67,7 @@ export async function compactLog(
           await cleaned.abandon();
           throw error;
         }
-        swapIn(log, group);
+        swapIn(log, group, cleaned);
         await syncPartitionDirectory(log, isOpen);
       }
     }
@@ -87,7 +87,7 @@ export async function compactLog(
 
 /**
  * Makes a segment swap durable. If the directory fsync fails, the file names on disk are unknown and the log is marked
- * as failed.
+ * as failed. A full disk only delays the queued renames, which keep their order.
  */
 async function syncPartitionDirectory(
   { options: { disk, dir }, flusher }: LogState,
@@ -96,7 +96,7 @@ async function syncPartitionDirectory(
   try {
     await disk.fsyncDirectory(dir);
   } catch (error) {
-    if (error instanceof DiskError && isOpen()) flusher.fail(error);
+    if (error instanceof DiskError && !error.isOutOfSpace && isOpen()) flusher.fail(error);
     throw error;
   }
 }

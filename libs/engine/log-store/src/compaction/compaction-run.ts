@@ -1,6 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import type { Offset } from '@milena/model';
 import { BATCH_HEADER_BYTES, batchesOf, STORED_RECORDS_BYTES_MAX, type BatchHeader } from '@milena/record-batch';
+import { awaitWrites } from '../await-writes';
 import { findBoundary } from '../disk-reads/find-boundary';
 import { readVerified } from '../disk-reads/read-verified';
 import { viewOf } from '../disk-reads/run-read';
@@ -56,6 +57,7 @@ export class CompactionRun {
     const bytes = this.bytesRead + this.bytesWritten - this.#reported;
     this.#reported += bytes;
     this.#sliceBytes = 0;
+    await awaitWrites(this.log);
     if (!(await this.request.pause(bytes))) throw new CompactionInterrupted('compaction was cancelled');
     this.check([segment]);
   }

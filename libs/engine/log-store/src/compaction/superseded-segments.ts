@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@milena/platform';
+import type { PartitionLogOptions } from '../partition-log-types';
 import type { LogSegment } from '../segments/log-segment';
 
 /** How long replaced segment files remain for pending reads: Kafka's default for `file.delete.delay.ms`. */
@@ -9,7 +9,7 @@ export class SupersededSegments {
   #pendingDeletion: { readonly segment: LogSegment; readonly untilMs: number }[] = [];
   #count = 0;
 
-  constructor(private readonly options: { readonly clock: Clock; readonly logger: Logger; readonly dir: string }) {}
+  constructor(private readonly options: Pick<PartitionLogOptions, 'clock' | 'logger' | 'dir' | 'queue'>) {}
 
   /** Renames the files of replaced segments to `.deleted` and schedules their deletion. Throws DiskError. */
   add(segments: readonly LogSegment[]): void {
@@ -25,13 +25,13 @@ export class SupersededSegments {
 
   /** Deletes the files of the replaced segments whose delay has expired. */
   expire(): void {
-    const { clock, logger, dir } = this.options;
+    const { clock, logger, dir, queue } = this.options;
     const now = clock.monotonicMs();
     const due = this.#pendingDeletion.filter(({ untilMs }) => untilMs <= now);
     if (due.length === 0) return;
     this.#pendingDeletion = this.#pendingDeletion.filter(({ untilMs }) => untilMs > now);
     for (const { segment } of due) {
-      segment.remove().catch((error: unknown) =>
+      segment.remove(queue).catch((error: unknown) =>
         logger.error('failed to delete segment files; they stay on disk until the next start', {
           directory: dir,
           error,

@@ -2,21 +2,21 @@ import { invariant, type Offset } from '@milena/model';
 import type { Disk, Logger } from '@milena/platform';
 import type { LogState } from '../log-state';
 import { scanHeaders } from '../segments/batch-scan';
-import { LogSegment } from '../segments/log-segment';
+import type { LogSegment } from '../segments/log-segment';
 import { parseSegmentFileName, segmentFileName } from '../segments/segment-files';
 import { failLogOnError } from '../truncate-log';
-import { CLEANED, RENAMED_KINDS, SWAP } from './cleaned-segment';
+import { CLEANED, RENAMED_KINDS, SWAP, type CleanedSegment } from './cleaned-segment';
 
 /**
  * Synchronously replaces segments with their cleaned segment. Renaming the log file to `.swap` commits the change:
  * recovery completes it after a crash. Until then, the old segments are the log. Reads in progress on the old segments
  * can finish. Throws DiskError, after which the log is marked as failed.
  */
-export function swapIn(log: LogState, replaced: readonly LogSegment[]): void {
+export function swapIn(log: LogState, replaced: readonly LogSegment[], cleaned: CleanedSegment): void {
   const { disk, dir } = log.options;
   const [first] = replaced;
   if (first === undefined) return;
-  const { baseOffset, createdAt } = first;
+  const { baseOffset } = first;
   const index = log.segments.all.indexOf(first);
   const areClosed = replaced.every((each, at) => each === log.segments.all[index + at] && each !== log.segments.active);
   invariant(areClosed, 'compaction must replace adjacent, closed segments of the log', { dir, baseOffset });
@@ -24,7 +24,7 @@ export function swapIn(log: LogState, replaced: readonly LogSegment[]): void {
     renameFiles(disk, dir, baseOffset, CLEANED, SWAP);
     log.superseded.add(replaced);
     renameFiles(disk, dir, baseOffset, SWAP, '');
-    log.segments.replace(replaced, new LogSegment(disk, dir, baseOffset, createdAt));
+    log.segments.replace(replaced, cleaned.reopen());
     log.segmentGaps.removeStale(log.segments);
   });
   log.flusher.directoryChanged();

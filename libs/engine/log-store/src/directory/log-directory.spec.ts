@@ -75,12 +75,12 @@ describe('log directory', () => {
     const coming = { topicPartition: ORDERS, topicId: TOPIC_ID, config: SMALL };
     const future = directory.openFuture(coming);
     fill(future, 3);
-    await future.close();
+    await future.flush();
     // Block the checkpoints, because they would fsync the same directory in the background.
     disk.fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '-offset-checkpoint' });
-    const log = directory.promoteFuture(future, coming);
-    fill(log, 1);
-    await log.flush();
+    directory.promoteFuture(future, future);
+    fill(future, 1);
+    await future.flush();
     disk.crash('lose-unsynced');
     disk.clearFaults();
     expect((await openDirectory(disk, time)).get(ORDERS)?.logEndOffset).toBe(8);
@@ -330,7 +330,7 @@ describe('log directory', () => {
     // This timer is due together with those of the removals, and runs after them.
     const afterFirstTurn = new Promise((resolve) => time.timers.after(60_000, () => resolve(remaining())));
     await time.advance(60_010);
-    expect([await afterFirstTurn, remaining()]).toEqual([150, 0]);
+    expect([await afterFirstTurn, remaining()]).toEqual([249, 0]);
   });
 
   it('shortens the directory name when a topic with the longest legal name is deleted', async () => {

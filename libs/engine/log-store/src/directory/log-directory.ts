@@ -15,6 +15,7 @@ import {
 import {
   BackgroundTask,
   DiskError,
+  sleep,
   type DiskLock,
   type DiskPlatform,
   type DiskQueue,
@@ -39,8 +40,6 @@ import type { PartitionLog } from '../partition-log';
 const FLUSHES_MAX = 16;
 /** Delay before retrying the removal of a deleted partition's directory that a checkpoint may still refer to. */
 const REMOVE_AGAIN_MS = 1_000;
-/** Directories that are removed before yielding to the event loop. Those of a large topic all become due at once. */
-const REMOVALS_BETWEEN_YIELDS = 100;
 
 /** The dependencies and settings of a log directory. */
 export interface LogDirectoryOptions extends TaskPlatform, DiskPlatform, Pick<PartitionLogOptions, 'reads'> {
@@ -107,16 +106,15 @@ export class LogDirectory {
   #hasCompacted = false;
   #lastCheckpoint = Promise.resolve();
   #isClosed = false;
-  /** Directories whose delay is over, and that wait for a later turn of the event loop. */
+  /** Directories whose delay is over, beginning with the one that is being removed. */
   readonly #dueRemovals: string[] = [];
-  #removalsLeft = REMOVALS_BETWEEN_YIELDS;
 
   constructor(
     readonly options: LogDirectoryOptions,
     private readonly loaded: LoadedDirectory,
   ) {
     this.#logs = new Map(loaded.logs);
-    this.#strays = new StrayDirectories(options.disk, options.path);
+    this.#strays = new StrayDirectories(options.disk, loaded.queue, options.path);
     for (const [name, offset] of loaded.highWatermarks) {
       const topicPartition = parseTopicPartition(name);
       if (topicPartition !== undefined) this.#highWatermarks.set(name, { topicPartition, offset });
@@ -225,7 +223,7 @@ export class LogDirectory {
     return assigned.ok ? success(log) : assigned;
   }
 
-  #open(dir: string, log: NewLog, known: Partial<PartitionLogOptions> = {}): PartitionLog {
+  #open(dir: string, log: NewLog): PartitionLog {
     const { disk, clock, logger, reads } = this.options;
     const open = disk.exists(dir) ? openPartitionLog : newPartitionLog;
     return open({
@@ -240,7 +238,6 @@ export class LogDirectory {
       isCheckpointed: true,
       recoveryRules: undefined,
       onRecoveryPointLowered: () => this.checkpointSoon(),
-      ...known,
       ...log,
     });
   }
@@ -255,7 +252,7 @@ export class LogDirectory {
 
   /**
    * Creates an empty future log for a partition that is moving here from another log directory. It uses a `-future`
-   * directory until `adopt`.
+   * directory until `promoteFuture`.
    */
   openFuture(log: NewLog): PartitionLog {
     const dir = `${this.path}/${this.#retiredName(log.topicPartition, 'future')}`;
@@ -265,18 +262,14 @@ export class LogDirectory {
   }
 
   /**
-   * Promotes a future log, which the caller has closed, to the current log of its partition. A power failure before the
-   * first flush can undo the rename.
+   * Makes a future log, which must not be flushing, the current log of its partition in place of `former`, which must stay
+   * until the next flush of the future log. Throws DiskError.
    */
-  promoteFuture(future: PartitionLog, log: NewLog): PartitionLog {
-    const name = topicPartitionName(log.topicPartition);
-    const dir = `${this.path}/${name}`;
-    this.options.disk.rename(future.dir, dir);
-    const { recoveryPoint, logStartOffset } = future;
-    const adopted = this.#open(dir, log, { recoveryPoint, logStartOffset, cleanShutdown: true, isRenamed: true });
-    this.#logs.set(name, adopted);
+  promoteFuture(future: PartitionLog, former: PartitionLog): void {
+    const name = topicPartitionName(future.topicPartition);
+    future.renameTo(`${this.path}/${name}`, former);
+    this.#logs.set(name, future);
     this.checkpointSoon();
-    return adopted;
   }
 
   /** Closes a future log and deletes its directory. */
@@ -310,7 +303,12 @@ export class LogDirectory {
     if (dir !== undefined) this.#strays.add(dir.slice(this.path.length + 1));
   }
 
-  /** Lists the `-stray` directories, including those from earlier starts. */
+  /** Resolves when `strays` reflects what an operator has removed. It waits for the disk, and never rejects. */
+  refreshStrays(): Promise<void> {
+    return this.#strays.refresh();
+  }
+
+  /** Lists the `-stray` directories, including those from earlier starts, and starts `refreshStrays` for the next call. */
   strays(): readonly StrayDirectory[] {
     return this.#strays.list();
   }
@@ -327,7 +325,7 @@ export class LogDirectory {
       // Until the checkpoints are rewritten, only this directory shows that their entries for its partition are stale.
       if (retired.remembered.has(name) && !this.#isClosed) await this.checkpoint();
       if (this.#isClosed) return failure('KAFKA_STORAGE_ERROR', `log directory ${this.path} is closed`);
-      this.#strays.remove(name);
+      await this.#strays.remove(name);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       return failure('KAFKA_STORAGE_ERROR', `failed to delete stray directory ${name}: ${error.message}`);
@@ -354,7 +352,10 @@ export class LogDirectory {
     this.checkpointSoon();
     logger.info('renamed directory of deleted or stray partition', { directory: dir });
     await closed;
-    await disk.fsyncDirectory(this.path);
+    await disk.fsyncDirectory(this.path).catch((error: unknown) => {
+      // Another change waits for free space, which the removal of this directory is about to provide.
+      if (!isDiskFullError(error)) throw error;
+    });
     return dir;
   }
 
@@ -367,35 +368,34 @@ export class LogDirectory {
     if (this.#isClosed) return;
     const onDue = (): void => {
       this.#removals.delete(dir);
-      this.#dueRemovals.push(dir);
-      this.#removeDue();
+      if (this.#dueRemovals.push(dir) === 1) void this.#removeDue();
     };
     this.#removals.set(dir, this.options.timers.after(delayMs, onDue));
   }
 
-  #removeDue(): void {
-    if (this.#isClosed || this.#removalsLeft === 0) return;
+  /** Removes one directory at a time, because those of a large topic all become due at once. */
+  async #removeDue(): Promise<void> {
     const { timers, logger } = this.options;
-    for (const dir of this.#dueRemovals.splice(0, this.#removalsLeft)) {
-      this.#removalsLeft -= 1;
+    for (let [dir] = this.#dueRemovals; dir !== undefined && !this.#isClosed; [dir] = this.#dueRemovals) {
       try {
-        this.#remove(dir);
+        await this.#remove(dir);
       } catch (error) {
         logger.warn('failed to remove directory of deleted partition; it stays on disk until the next start', {
           directory: dir,
           error,
         });
       }
+      // Without a writer thread, nothing else yields to the event loop.
+      await (this.queue.drained() ?? sleep(timers, 0));
+      this.#dueRemovals.shift();
     }
-    if (this.#removalsLeft > 0) return;
-    timers.after(0, () => {
-      this.#removalsLeft = REMOVALS_BETWEEN_YIELDS;
-      this.#removeDue();
-    });
   }
 
-  #remove(dir: string): void {
+  async #remove(dir: string): Promise<void> {
     const { disk } = this.options;
+    for (const file of disk.list(dir).filter((name) => name.endsWith('.log')))
+      await this.queue.removeInTurn(() => disk.removeFile(`${dir}/${file}`));
+    if (this.#isClosed) return;
     const { retired } = this.loaded;
     const name = dir.slice(this.path.length + 1);
     if (!retired.remembered.has(name)) {

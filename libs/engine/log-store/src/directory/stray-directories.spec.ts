@@ -33,6 +33,7 @@ describe('stray directories', () => {
   it('are no longer listed once an operator has removed them', async () => {
     const { disk, directory, name } = await withStray();
     disk.removeDirectory(`/data/${name}`);
+    await directory.refreshStrays();
     expect(directory.strays()).toEqual([]);
   });
 

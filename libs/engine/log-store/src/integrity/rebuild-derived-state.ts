@@ -11,7 +11,7 @@ import type { RepairRequest } from './repair-segment';
 import { CHUNK_BYTES, ScanInterrupted, SegmentReader } from './segment-reader';
 import { walkSegment } from './walk-segment';
 
-/** Bytes that were appended during the replay and may be read on the event loop, so that the replay can catch up. */
+/** Bytes that were appended during the replay and may be read from the cache on the event loop, so that the replay can catch up. */
 const TAIL_BYTES_MAX = 4 * CHUNK_BYTES;
 
 /** What a rebuild needs to know beyond the log. */
@@ -32,7 +32,9 @@ export async function rebuildDerivedState(
   const start = segments.first.baseOffset;
   // A snapshot can list an open transaction whose marker compaction has removed since.
   const isCompacted = request.isCompacted || start < log.firstDirtyOffset;
-  const snapshot = isCompacted ? { offset: start, entries: [] } : snapshots.loadNewest(start, staleFrom);
+  const snapshot = isCompacted
+    ? { offset: start, entries: [] }
+    : await log.queue.withoutBlocking(() => snapshots.loadNewest(segments.first.baseOffset, staleFrom));
   if (segments.from(snapshot.offset).some(({ corruptRanges }) => corruptRanges.length > 0))
     throw new ScanInterrupted('the log still has a corrupt range');
   const producers = new ProducerState(log.mirrorMarker);
@@ -41,10 +43,11 @@ export async function rebuildDerivedState(
   const rewritten = new Set<Offset>();
   for (let [segment] = segments.from(snapshot.offset); segment !== undefined;) {
     const segmentReplay = new SegmentReplay(replay, segment);
-    do await segmentReplay.readAhead();
-    while (segmentReplay.bytesLeft > TAIL_BYTES_MAX);
+    do {
+      await segmentReplay.readAhead();
+      if (log.truncations !== truncations || !isOpen()) throw new ScanInterrupted('the log was truncated or closed');
+    } while (!segmentReplay.catchUp());
     // Nothing yields from here to the end of the loop, so no append comes between the last batch and the new state.
-    if (log.truncations !== truncations || !isOpen()) throw new ScanInterrupted('the log was truncated or closed');
     segmentReplay.finish();
     segment = segments.all[segments.all.indexOf(segment) + 1];
     if (segment === undefined) break;
@@ -81,10 +84,6 @@ class SegmentReplay {
     this.#next = { position: 0, offset: segment.baseOffset };
   }
 
-  get bytesLeft(): number {
-    return this.segment.size - this.#next.position;
-  }
-
   /** Replays the batches that the segment has now, off the event loop. */
   async readAhead(): Promise<void> {
     const { log, request } = this.replay;
@@ -98,14 +97,24 @@ class SegmentReplay {
     }
   }
 
-  /** Replays the remaining batches on the event loop, and replaces the transaction index. */
+  /** Replays the remaining batches on the event loop. Returns false if they are too many, or not all cached. */
+  catchUp(): boolean {
+    const { segment } = this;
+    const { log } = this.replay;
+    if (segment.generation !== this.#generation || !log.segments.all.includes(segment))
+      throw new ScanInterrupted('the segment changed during the replay');
+    if (segment.size - this.#next.position > TAIL_BYTES_MAX) return false;
+    log.queue.ifCached(() => {
+      for (const batch of scanHeaders(segment.file, this.#next.position, segment.size))
+        this.#apply(batch.header, () => segment.bytesOf(batch));
+    });
+    return this.#next.position >= segment.size;
+  }
+
+  /** Replaces the transaction index, after the last batch. */
   finish(): void {
     const { segment } = this;
     const { log, from } = this.replay;
-    if (segment.generation !== this.#generation || !log.segments.all.includes(segment))
-      throw new ScanInterrupted('the segment changed during the replay');
-    for (const batch of scanHeaders(segment.file, this.#next.position, segment.size))
-      this.#apply(batch.header, () => segment.bytesOf(batch));
     if (segment.baseOffset < from) return;
     segment.transactionIndex.replaceAll(this.#aborted);
     if (log.segments.isClosed(segment)) log.flusher.rolled(segment);
@@ -113,9 +122,11 @@ class SegmentReplay {
 
   #apply(header: BatchHeader, readBatch: () => Buffer): void {
     const { producers, request, from } = this.replay;
+    // The read comes first, because a miss of the cache aborts the call.
+    const batch = header.baseOffset < from ? undefined : loggedBatch(header, readBatch);
     this.#next = { position: this.#next.position + header.sizeInBytes, offset: header.nextOffset };
-    if (header.baseOffset < from) return;
-    const aborted = applyToProducerState(producers, loggedBatch(header, readBatch));
+    if (batch === undefined) return;
+    const aborted = applyToProducerState(producers, batch);
     if (aborted !== undefined) this.#aborted.push(aborted);
     // This drops the ended transactions below the high watermark, which would otherwise pile up.
     if (header.isControl && header.lastOffset < request.highWatermark)

@@ -1,6 +1,7 @@
 import { NO_TIMESTAMP, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import type { BatchHeader, BatchView } from '@milena/record-batch';
+import { awaitWrites } from '../await-writes';
 import { LogSegment, type SegmentBatch } from '../segments/log-segment';
 import { failLogOnError } from '../truncate-log';
 import type { CorruptRange } from './corrupt-range';
@@ -65,7 +66,7 @@ export async function rewriteSegment(
       if (disk.exists(`${path}${REPAIRED}`)) disk.rename(`${path}${REPAIRED}`, path);
       else disk.removeFile(path);
     }
-    const repaired = new LogSegment(disk, dir, segment.baseOffset, segment.createdAt);
+    const repaired = writer.target.reopen();
     repaired.corruptRanges = writer.remaining;
     log.segments.replace([segment], repaired);
     return segment.closeReplaced();
@@ -112,6 +113,7 @@ class SegmentWriter {
     const byPosition = new Map(replacements.map((each) => [each.position, each]));
     let replacedUpTo = 0;
     for await (const part of walkSegment(this.reader)) {
+      if (this.#bufferedBytes === 0) await awaitWrites(this.reader.log);
       const replacement = byPosition.get(part.position);
       if (replacement !== undefined) {
         await this.#writeCopy(replacement, sources);
@@ -138,7 +140,13 @@ class SegmentWriter {
 
   async #writeCopy({ wanted, copyBytes }: Replacement, sources: readonly CopySource[]): Promise<void> {
     const take = (batches: readonly BatchView[]): void => batches.forEach((each) => this.#add(each.bytes, each.header));
-    const bytes = await fetchCopy(this.reader.log, sources, wanted, take);
+    const { log } = this.reader;
+    const paced = sources.map(
+      (source): CopySource =>
+        (from, upTo) =>
+          awaitWrites(log).then(() => source(from, upTo)),
+    );
+    const bytes = await fetchCopy(log, paced, wanted, take);
     if (bytes === undefined || bytes !== (copyBytes ?? bytes)) throw new ScanInterrupted('the copy is gone');
   }
 
@@ -152,6 +160,7 @@ class SegmentWriter {
       if (bytes === undefined) throw new DiskError('EIO', this.reader.segment.path('log'), 'read');
       const unindexed = { sizeInBytes: bytes.length, lastOffset: range.from, maxTimestamp: NO_TIMESTAMP };
       this.target.append(bytes, [{ ...unindexed, recordCount: 0 }], Infinity);
+      await awaitWrites(this.reader.log);
     }
   }
 
@@ -192,8 +201,13 @@ async function quarantineRange(reader: SegmentReader, { position, bytes }: Corru
     for (let done = 0; done < bytes; done += CHUNK_BYTES) {
       const count = Math.min(CHUNK_BYTES, bytes - done);
       file.pwrite((await reader.bytes(position + done, count)) ?? Buffer.alloc(count), done);
+      await awaitWrites(reader.log);
     }
     await file.fdatasync();
+  } catch (error) {
+    // Its queued writes would otherwise wait for free space, ahead of the appends.
+    if (error instanceof DiskError && error.isOutOfSpace) disk.removeFile(file.path);
+    throw error;
   } finally {
     file.close();
   }

@@ -33,7 +33,7 @@ export class IndexFile {
    */
   constructor(
     private readonly disk: Disk,
-    readonly path: string,
+    public path: string,
     readonly entryBytes: number,
     private readonly bufferedEntriesMax = 0,
   ) {
@@ -163,6 +163,16 @@ export class IndexFile {
   async sync(): Promise<void> {
     this.#writeBuffered();
     await this.#file?.fdatasync();
+  }
+
+  /** Continues with the file at `path`, to which this one was renamed, or which has the entries of an empty one. */
+  reopen(path: string): void {
+    this.close();
+    this.#file = undefined;
+    this.path = path;
+    const stored = this.disk.exists(path) ? Math.floor(this.#opened().size() / this.entryBytes) : 0;
+    this.#entryCount += stored - this.#writtenCount;
+    this.#writtenCount = stored;
   }
 
   close(): void {

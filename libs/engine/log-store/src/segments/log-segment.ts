@@ -1,6 +1,6 @@
 import { crc32c, MalformedInput } from '@milena/bytes';
 import { invariant, LruCache, NO_TIMESTAMP, type Offset, type TimestampMs } from '@milena/model';
-import type { Disk, DiskFile } from '@milena/platform';
+import type { Disk, DiskFile, DiskQueue } from '@milena/platform';
 import type { BatchHeader } from '@milena/record-batch';
 import { scanHeaders, type ScannedBatch } from './batch-scan';
 import type { CorruptRange } from '../integrity/corrupt-range';
@@ -92,12 +92,12 @@ export class LogSegment {
   /** Opens the files of the segment, or creates them. */
   constructor(
     disk: Disk,
-    readonly dir: string,
+    public dir: string,
     readonly baseOffset: Offset,
     /** When the files were created or, after a restart, opened. A segment without timestamps rolls by this time, as in Kafka. */
     readonly createdAt: TimestampMs,
     /** File name suffix for a segment that is not part of the log yet, such as `.cleaned`. */
-    private readonly suffix = '',
+    private suffix = '',
   ) {
     this.#disk = disk;
     this.#file = disk.open(this.path('log'), { create: true, onDemand: true });
@@ -462,6 +462,18 @@ export class LogSegment {
     for (const file of this.#indexFiles()) file.close();
   }
 
+  /** Opens the files again after they were renamed to their final names in `dir`. Unlike the constructor, it reads nothing. */
+  reopen(dir = this.dir): this {
+    this.dir = dir;
+    this.suffix = '';
+    this.#file.close();
+    this.#file = this.#disk.open(this.path('log'), { onDemand: true });
+    this.offsetIndex.file.reopen(this.path('index'));
+    this.timeIndex.file.reopen(this.path('timeindex'));
+    this.transactionIndex.file.reopen(this.path('txnindex'));
+    return this;
+  }
+
   /** Closes a segment whose files a repair has replaced. */
   closeReplaced(): Promise<void> {
     this.#isRemoved = true;
@@ -491,13 +503,15 @@ export class LogSegment {
   /** Renames the log file last, because recovery treats indexes without a log file as a sign of lost records. */
   #renameTo(ending: string): void {
     this.#ending = ending;
-    for (const path of this.#paths()) if (this.#disk.exists(path)) this.#disk.rename(path, `${path}${ending}`);
+    for (const path of this.#paths())
+      if (this.#disk.exists(path)) this.#disk.rename(path, `${path}${ending}`, { mayBeGone: true });
   }
 
-  /** Closes and deletes the renamed files, after any fsync in progress has finished. */
-  async remove(): Promise<void> {
+  /** Closes and deletes the renamed files, after any fsync in progress has finished, and in their turn in `queue`. */
+  async remove(queue?: DiskQueue): Promise<void> {
     await this.close();
-    for (const path of this.#paths()) this.#disk.removeFile(`${path}${this.#ending}`);
+    const remove = (): void => this.#paths().forEach((path) => this.#disk.removeFile(`${path}${this.#ending}`));
+    return queue === undefined ? remove() : queue.removeInTurn(remove);
   }
 
   #paths(): readonly string[] {

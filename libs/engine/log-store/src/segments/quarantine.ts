@@ -10,16 +10,17 @@ const CHUNK_BYTES = 1024 * 1024;
  * `<segment>.log.<position>-<time>.quarantined`, and logs that path. A tail is copied; an entire file is
  * renamed. Nothing reads or deletes these files, and a copy is not synced.
  *
- * Saves nothing of a log with `recoveryRules`, whose owner decides what may be removed, and no run of zeros. A full disk
- * only loses the copy, because the truncation frees the space that the start needs. Throws any other DiskError.
+ * Saves nothing of a log with `recoveryRules`, whose owner decides what may be removed, and by default no run of zeros,
+ * which it has to read. A full disk only loses the copy, because the truncation frees the space that the start needs. Throws any other DiskError.
  */
 export function quarantine(
   { disk, clock, logger, dir, recoveryRules }: PartitionLogOptions,
   segment: LogSegment,
   from: number | 'entire-file',
+  { skipsZeros = true } = {},
 ): void {
   const position = from === 'entire-file' ? 0 : from;
-  if (recoveryRules !== undefined || isAllZeros(segment.file, position)) return;
+  if (recoveryRules !== undefined || (skipsZeros && isAllZeros(segment.file, position))) return;
   const path = `${segment.path('log')}.${position}-${clock.wallMs()}.quarantined`;
   const fields = { dir, path, bytes: segment.size - position };
   try {

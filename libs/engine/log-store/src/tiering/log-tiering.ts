@@ -11,9 +11,9 @@ import {
 } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import type { EpochEntry } from '@milena/replication';
+import { BackgroundLookup } from '../disk-reads/background-lookup';
 import { localLogStartOffset, setLogStartOffset } from '../log-start';
 import type { LogState } from '../log-state';
-import type { ScannedBatch } from '../segments/batch-scan';
 import { moveLogStart } from '../segments/delete-segments';
 import type { LogSegment } from '../segments/log-segment';
 import { deleteUploadedSegments, type LocalRetention } from './delete-uploaded-segments';
@@ -45,11 +45,14 @@ interface ClosedSegment {
 export class LogTiering {
   /** Where `backlog` last found its offset, because finding it reads the disk. */
   #found: { segment: LogSegment; generation: number; from: Offset; position: number } | undefined;
+  readonly #lookup: BackgroundLookup;
 
   constructor(
     private readonly log: LogState,
     private readonly isOpen: () => boolean,
-  ) {}
+  ) {
+    this.#lookup = new BackgroundLookup(log);
+  }
 
   /** Whether the leader epochs below the local log start offset are lost, as with leader-epoch-checkpoint. */
   get lacksEpochs(): boolean {
@@ -96,37 +99,47 @@ export class LogTiering {
     if (epochs.epochAt(last) === lastEpoch) return true;
     // A leader that disagrees discards acknowledged records, so the epoch cache, which has no checksum, is not enough.
     const [segment] = segments.from(last);
-    const header = segment && findBatch(segment, last)?.header;
+    const header = segment && unlessUnreadable(() => segment.find(last))?.header;
     if (header !== undefined && header.baseOffset <= last) return header.partitionLeaderEpoch === lastEpoch;
     // Compaction has removed the batch, and with it perhaps the only sign of its epoch.
     return endOffset <= maxOffset(gapMarker.offset, firstDirtyOffset) && epochs.epochAt(last) < lastEpoch;
   }
 
-  /** Measures the local records from offset `from` on. A batch that contains `from` counts in full. */
+  /**
+   * Measures the local records from offset `from` on. A batch that contains `from` counts in full. If `from` is inside a
+   * segment, that segment counts only once a read in the background has found the batch.
+   */
   backlog(from: Offset): UploadBacklog {
     const { segments, logEndOffset } = this.log;
     const all = from < logEndOffset ? segments.from(from) : [];
-    const sizes = all.map((segment) => segment.size - this.#positionOf(segment, from));
+    const sizes = all.map((segment) => segment.size - (this.#positionOf(segment, from) ?? segment.size));
     const closed = sizes.slice(0, -1).filter((size) => size > 0);
     const closedBytes = closed.reduce((sum, size) => sum + size, 0);
     return { bytes: closedBytes + (sizes.at(-1) ?? 0), closedBytes, closedSegments: closed.length };
   }
 
-  /** An unreadable segment counts as empty, so that size retention never deletes too much. */
-  #positionOf(segment: LogSegment, from: Offset): number {
+  /** Undefined while it is being read. An unreadable segment counts as empty, so that size retention never deletes too much. */
+  #positionOf(segment: LogSegment, from: Offset): number | undefined {
     if (from <= segment.baseOffset) return 0;
     const { generation } = segment;
-    const known = this.#found;
-    if (known?.segment === segment && known.generation === generation && known.from === from) return known.position;
-    const position = findBatch(segment, from)?.position;
-    if (position !== undefined) this.#found = { segment, generation, from, position };
-    return position ?? segment.size;
+    const known = (): number | undefined => {
+      const found = this.#found;
+      return found?.segment === segment && found.generation === generation && found.from === from
+        ? found.position
+        : undefined;
+    };
+    const lookUp = (): void => {
+      if (segment.generation !== generation || !this.log.segments.all.includes(segment)) return;
+      this.#found = { segment, generation, from, position: segment.find(from)?.position ?? segment.size };
+    };
+    if (known() !== undefined) return known();
+    return unlessUnreadable(() => this.#lookup.attempt(lookUp)) === undefined ? segment.size : known();
   }
 
   /** Returns the first closed segment that has a batch from offset `from` on. */
   firstClosedSegment(from: Offset): ClosedSegment | undefined {
     const all = this.log.segments.from(from);
-    const index = all.slice(0, -1).findIndex((segment) => this.#positionOf(segment, from) < segment.size);
+    const index = all.slice(0, -1).findIndex((segment) => (this.#positionOf(segment, from) ?? 0) < segment.size);
     const [segment, next] = index < 0 ? [] : all.slice(index);
     if (segment === undefined || next === undefined) return undefined;
     const newerBytes = all.slice(index + 1).reduce((sum, { size }) => sum + size, 0);
@@ -172,11 +185,14 @@ export class LogTiering {
   }
 
   /** Replaces a future log, which a crash discards anyway, with an empty one where the local part of `source` begins. */
-  startCopyOf({ log: source }: LogTiering): void {
-    const { logStartOffset, segments, epochs, snapshots } = source;
-    const offset = segments.first.baseOffset;
-    const { entries: producers } = snapshots.loadNewest(offset, offset);
-    startAtBase(this.log, { logStartOffset, offset, epochs: epochs.entries, producers });
+  async startCopyOf({ log: source }: LogTiering): Promise<void> {
+    await source.queue.withoutBlocking(() => {
+      const { logStartOffset, segments, epochs, snapshots, purgeMarker } = source;
+      const offset = segments.first.baseOffset;
+      const { entries: producers } = snapshots.loadNewest(offset, offset);
+      startAtBase(this.log, { logStartOffset, offset, epochs: epochs.entries, producers });
+      this.log.purgeMarker.raiseTo(purgeMarker.offset);
+    });
   }
 
   /** Puts the epochs of the remote log before those that the log still has. */
@@ -192,10 +208,10 @@ export class LogTiering {
   }
 }
 
-/** Finds the first batch of a segment that ends above offset `at`; undefined if there is none, or it cannot be read. */
-function findBatch(segment: LogSegment, at: Offset): ScannedBatch | undefined {
+/** Returns the result of a lookup in a segment, or undefined if the segment cannot be read. */
+function unlessUnreadable<T>(lookUp: () => T): T | undefined {
   try {
-    return segment.find(at);
+    return lookUp();
   } catch (error) {
     if (error instanceof MalformedInput || error instanceof DiskError) return undefined;
     throw error;

@@ -13,7 +13,13 @@ import { applyToProducerState, loggedBatch } from '../logged-batch';
  */
 export async function producersAt(log: LogState, at: Offset, isOpen: () => boolean): Promise<readonly ProducerEntry[]> {
   const { segments, snapshots, truncations } = log;
-  const snapshot = snapshots.loadNewest(segments.first.baseOffset, at);
+  const check = (): void => {
+    if (log.truncations !== truncations || !isOpen()) throw new ScanInterrupted('the log was truncated or closed');
+  };
+  const snapshot = await log.queue.withoutBlocking(() => {
+    check();
+    return snapshots.loadNewest(segments.first.baseOffset, at);
+  });
   if (snapshot.offset === at) return withoutPurgedTransactions(log, at, snapshot.entries);
   const producers = new ProducerState(log.mirrorMarker);
   producers.restore(snapshot.entries);
@@ -30,7 +36,7 @@ export async function producersAt(log: LogState, at: Offset, isOpen: () => boole
       if (part.header.isControl) producers.transactions.lastStableOffset(at);
     }
   }
-  if (log.truncations !== truncations || !isOpen()) throw new ScanInterrupted('the log was truncated or closed');
+  check();
   snapshots.write(at, producers);
   return withoutPurgedTransactions(log, at, [...producers.entries()]);
 }

@@ -47,8 +47,9 @@ export async function restartLog(log: LogState, base: LogRestart, isOpen: () => 
   log.startMarker.set(log.logStartOffset);
   disk.open(`${dir}/${RESTARTING_FILE}`, { create: true }).close();
   log.isRestarting = true;
-  if (base.quarantinesSegments === true)
-    for (const segment of log.segments.all) failLogOnError(log, () => quarantine(log.options, segment, 'entire-file'));
+  for (const segment of base.quarantinesSegments === true ? log.segments.all : [])
+    if (segment.size > 0)
+      failLogOnError(log, () => quarantine(log.options, segment, 'entire-file', { skipsZeros: false }));
   startAtBase(log, base);
   await log.flusher.flush();
   if (isOpen()) endRestart(log);

@@ -158,6 +158,7 @@ export class ChangeQueue {
   #failed(queued: QueuedChange, error: DiskError): void {
     const { change } = queued;
     if (this.failure !== undefined) return;
+    if (change.kind === 'rename' && change.mayBeGone === true && error.code === 'ENOENT') return;
     if (change.kind === 'close' || change.kind === 'removeDirectory') {
       const { path, code } = error;
       this.options.logger.warn('failed to release a file or directory; continuing', { call: change.kind, path, code });

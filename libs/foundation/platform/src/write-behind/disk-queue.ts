@@ -30,6 +30,11 @@ export interface DiskQueue {
    * failed. Returns undefined if there are none. Background work awaits it between its writes, which bounds the queue.
    */
   drained(): Promise<void> | undefined;
+  /**
+   * Runs `remove` once the changes of all earlier calls are executed, and resolves when its own are. Unlinking a large file
+   * takes long, and appends then wait for only one of them. Skips `remove` if the queue has failed or closed.
+   */
+  removeInTurn(remove: () => void): Promise<void>;
   /** Returns the result of `work`, or undefined if one of its `pread` calls would have to wait for the disk. */
   ifCached<T>(work: () => T): T | undefined;
   /**
@@ -86,6 +91,7 @@ export function inlineQueue(disk: Disk): DiskQueue {
     listen() {},
     afterWritten: (_sequence, run) => void Promise.resolve().then(run),
     drained: () => undefined,
+    removeInTurn: (remove) => new Promise((resolve) => resolve(remove())),
     ifCached: (work) => work(),
     withoutBlocking: (work) => work(),
     listOnDisk: async (dir) => disk.list(await Promise.resolve(dir)),

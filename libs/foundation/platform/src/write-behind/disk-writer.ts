@@ -12,7 +12,7 @@ export type DiskChange =
   | DiskWrite
   | { readonly kind: 'truncate'; readonly slot: FileSlot; readonly size: number }
   | { readonly kind: 'close'; readonly slot: FileSlot }
-  | { readonly kind: 'rename'; readonly path: string; readonly to: string }
+  | { readonly kind: 'rename'; readonly path: string; readonly to: string; readonly mayBeGone?: boolean }
   | { readonly kind: 'setModifiedMs'; readonly path: string; readonly wallMs: number }
   | { readonly kind: 'makeDirectory' | 'makeReadOnly' | 'removeFile' | 'removeDirectory'; readonly path: string };
 

@@ -58,10 +58,10 @@ export class QueuedFile implements DiskFile, UncachedFile {
     return this.owner.uncached.read(this, wanted, position);
   }
 
-  async read(target: Buffer, position: number): Promise<number> {
+  async read(target: Buffer, position: number, { skipsCache = false } = {}): Promise<number> {
     this.#check('read');
     const wanted = this.#withinFile(target, position);
-    if (wanted.length === 0 || this.node.cache.read(wanted, position)) return wanted.length;
+    if (wanted.length === 0 || (!skipsCache && this.node.cache.read(wanted, position))) return wanted.length;
     const applyQueued = this.#queuedChangesOf(wanted, position);
     return this.#inFlight(async () => {
       const isOpening = ({ change }: { change: DiskChange }) => change.kind === 'open' && change.slot === this.slot;

@@ -42,6 +42,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
   isStarted = false;
   blockingReads = 0;
   readonly #tree: FileTree;
+  readonly #removals = new ConcurrencyLimiter(() => 1);
   /** The last result of `DiskWriter.space`, and the bytes that were written before it. */
   #measured: { readonly space: DiskSpace | DiskError; readonly writtenBytes: number } | undefined;
   #isMeasuring = false;
@@ -97,6 +98,13 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
 
   drained(): Promise<void> | undefined {
     return this.written === this.queued ? undefined : this.changes.barrier(() => true).catch(() => undefined);
+  }
+
+  removeInTurn(remove: () => void): Promise<void> {
+    return this.#removals.run(async () => {
+      if (this.failure === undefined) remove();
+      await this.drained();
+    });
   }
 
   ifCached<T>(work: () => T): T | undefined {
@@ -191,7 +199,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
     }
   }
 
-  rename(from: string, to: string): void {
+  rename(from: string, to: string, { mayBeGone = false } = {}): void {
     const node = this.#existing(from, 'rename');
     const replaced = this.#tree.find(to);
     if (replaced === node) return;
@@ -199,7 +207,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
       throw new DiskError(replaced.entries.size > 0 ? 'ENOTEMPTY' : 'EISDIR', to, 'rename');
     if (replaced !== undefined && node.entries !== undefined) throw new DiskError('ENOTDIR', to, 'rename');
     const { parent, name } = this.#tree.placeOf(to, 'rename');
-    this.#submitNamed({ kind: 'rename', path: from, to }, node);
+    this.#submitNamed({ kind: 'rename', path: from, to, mayBeGone }, node);
     node.moveTo(parent, name);
   }
 

@@ -56,7 +56,7 @@ function administered(scripted: Partial<GroupCoordinators>) {
       shares: fakeShares({ groups: { heartbeat: unused, deleteGroups: (ids) => groups.deleteGroups(ids) } }),
     },
     replicaLogs: { list: unused, count: unused, find: unused },
-    strays: { list: unused, delete: unused },
+    strays: { refresh: unused, list: unused, delete: unused },
     throughput: unused,
     scrubber: { corruptRanges: unused, readChecksums: unused, discardCorrupt: unused },
     tiering: undefined,

@@ -41,7 +41,7 @@ export interface BrokerAdminOptions {
     'image' | 'config' | 'groups' | 'shares' | 'platform' | 'logDirectories' | 'replicaManager'
   >;
   readonly replicaLogs: ReplicaLogs;
-  readonly strays: Pick<BrokerStrays, 'list' | 'delete'>;
+  readonly strays: Pick<BrokerStrays, 'refresh' | 'list' | 'delete'>;
   readonly throughput: (request: Plain<GetThroughputRequest>) => Plain<GetThroughputResponse>;
   readonly scrubber: Pick<LogScrubber, 'corruptRanges' | 'readChecksums' | 'discardCorrupt'>;
   /** Undefined if the broker has no tiered storage. */
@@ -76,7 +76,10 @@ export function serveBrokerAdmin(
     commitGroupOffsets: (request) => commitGroupOffsets(broker, request),
     deleteGroupOffsets: (request) => deleteGroupOffsets(broker, request),
     listLogDirectories: () => success({ directories: logDirectoryUsage(broker.logDirectories) }),
-    listStrayDirectories: () => success({ directories: largestStrays(strays.list()) }),
+    async listStrayDirectories() {
+      await strays.refresh();
+      return success({ directories: largestStrays(strays.list()) });
+    },
     async deleteStrayDirectories({ names, validateOnly }) {
       const deleted = await strays.delete(names, validateOnly);
       return deleted.ok ? success({ directories: deleted.value }) : deleted;

@@ -17,6 +17,12 @@ export class BrokerStrays {
     private readonly timers: Timers,
   ) {}
 
+  /** Resolves when `list` reflects what an operator has removed from the log directories that are not stalled. */
+  async refresh(): Promise<void> {
+    const responsive = this.directories.online().filter(({ writes }) => !writes.isOverdue);
+    await Promise.all(responsive.map(({ logs }) => logs.refreshStrays()));
+  }
+
   list(): readonly BrokerStray[] {
     return this.directories
       .online()
@@ -29,6 +35,7 @@ export class BrokerStrays {
    */
   async delete(names: readonly string[], validateOnly: boolean): Promise<Result<readonly BrokerStray[]>> {
     const wanted = new Set(names);
+    await this.refresh();
     const strays = this.list().filter(({ name }) => wanted.has(name));
     const found = new Set(strays.map(({ name }) => name));
     const unknown = names.find((name) => !found.has(name));

@@ -118,6 +118,11 @@ export class Partition {
     this.tiering.apply();
   }
 
+  /** Whether a truncation of the log is not yet durable. */
+  get isSyncingTruncation(): boolean {
+    return this.#replica.acknowledged.isSyncingTruncation;
+  }
+
   get role(): ReplicaRole {
     return this.#replica.role;
   }

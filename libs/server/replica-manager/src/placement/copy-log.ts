@@ -7,6 +7,11 @@ import { failure, success, type Result } from '@milena/model';
  */
 export async function copySlice(from: PartitionLog, to: PartitionLog, maxBytes: number): Promise<Result<number>> {
   for (;;) {
+    if (from.firstLocalEpoch !== undefined) to.markMirrored(from.firstLocalEpoch);
+    if (!isPrefix(to, from)) {
+      if (from.localLogStartOffset === from.logStartOffset) to.startCopyOf(from);
+      else await to.tiering.startCopyOf(from.tiering);
+    }
     const wanted = nextRead(from, to, maxBytes);
     if (wanted === undefined) return success(0);
     const attempt = from.fetch(wanted);
@@ -16,15 +21,9 @@ export async function copySlice(from: PartitionLog, to: PartitionLog, maxBytes: 
   }
 }
 
-/** Returns the read that continues the copy, or undefined if `to` has caught up. Empties a copy that has diverged. */
+/** Returns the read that continues the copy, or undefined if `to` has caught up. */
 function nextRead(from: PartitionLog, to: PartitionLog, maxBytes: number): LogRead | undefined {
-  if (from.firstLocalEpoch !== undefined) to.markMirrored(from.firstLocalEpoch);
   if (isPrefix(to, from)) to.raisePurgeOffset(from.purgeOffset);
-  else if (from.localLogStartOffset === from.logStartOffset) to.startCopyOf(from);
-  else {
-    to.tiering.startCopyOf(from.tiering);
-    to.raisePurgeOffset(from.purgeOffset);
-  }
   if (to.logEndOffset >= from.logEndOffset) return undefined;
   return { from: to.logEndOffset, upTo: from.logEndOffset, maxBytes, minOneBatch: true };
 }
@@ -37,15 +36,24 @@ function append(to: PartitionLog, read: Result<LogReadResult>): Result<number> {
   return appended.ok ? success(records.length) : appended;
 }
 
-/** Synchronously copies the remaining records, the latest leader epoch and the log start offset. */
-export function completeCopy(from: PartitionLog, to: PartitionLog, maxBytes: number): Result<void> {
+/**
+ * Synchronously copies the remaining records and the latest leader epoch. Returns false if `copySlice` must go on first:
+ * because the copy has diverged, or the records are more than `maxBytes` or not in the tail of the log.
+ */
+export function completeCopy(from: PartitionLog, to: PartitionLog, maxBytes: number): Result<boolean> {
   if (from.isRestarting)
     return failure('OPERATION_NOT_ATTEMPTED', 'the log is restarting at the end of the remote log');
-  for (;;) {
+  if (from.firstLocalEpoch !== undefined) to.markMirrored(from.firstLocalEpoch);
+  if (!isPrefix(to, from)) return success(false);
+  for (let bytesLeft = maxBytes; ;) {
     const wanted = nextRead(from, to, maxBytes);
-    const copied = wanted === undefined ? success(0) : append(to, from.read(wanted));
+    if (wanted === undefined) break;
+    const attempt = from.fetch(wanted);
+    if (bytesLeft <= 0 || (attempt.kind !== 'ready' && attempt.kind !== 'failed')) return success(false);
+    const copied = append(to, fetchResult(attempt));
     if (!copied.ok) return copied;
     if (copied.value === 0) break;
+    bytesLeft -= copied.value;
   }
   // A switch to a shorter copy would assign the missing offsets again.
   if (to.logEndOffset !== from.logEndOffset) {
@@ -53,9 +61,7 @@ export function completeCopy(from: PartitionLog, to: PartitionLog, maxBytes: num
     return failure('KAFKA_STORAGE_ERROR', message);
   }
   if (from.latestEpoch > to.latestEpoch) to.assignEpochStartOffset(from.latestEpoch, to.logEndOffset);
-  if (from.logStartOffset <= to.logStartOffset) return success(undefined);
-  const deleted = to.deleteRecordsBefore(from.logStartOffset);
-  return deleted.ok ? success(undefined) : deleted;
+  return success(true);
 }
 
 /**

@@ -6,8 +6,8 @@ import { ReplicaFixture } from '../testing/replica-fixture';
 const PARTITION = { topic: TOPIC.name, partition: 0 };
 
 /** Starts one broker with two log directories and a non-empty topic in the first. */
-async function setUp(config: Readonly<Record<string, string>> = {}): Promise<ReplicaFixture> {
-  const made = new ReplicaFixture({ directories: ['/data', '/b'], config });
+async function setUp(config: Readonly<Record<string, string>> = {}, writesBehind = false): Promise<ReplicaFixture> {
+  const made = new ReplicaFixture({ directories: ['/data', '/b'], config, writesBehind });
   await made.start(1);
   made.createTopic([1]);
   await made.time.advance(100);
@@ -118,5 +118,98 @@ describe('a replica move between log directories', () => {
       // A power failure may lose the future log, and with it the move.
       expect(left).toEqual([mode === 'process' || left[0] === '/b/events-0' ? '/b/events-0' : '/data/events-0']);
     }
+  });
+});
+
+describe('a replica move between log directories with writer threads', () => {
+  const directoriesOf = (from: ReplicaFixture) => from.broker(1).server.replicas().directories.all;
+  const partitionOf = (from: ReplicaFixture) => from.broker(1).server.replicas().hosted.byId(TOPIC.id, 0)!;
+  /** Freezes the target directory in the turn in which the partition switches to it. */
+  function freezeAtSwitch(broker: ReplicaFixture): void {
+    const { logs } = directoriesOf(broker)[1]!;
+    const promote = logs.promoteFuture.bind(logs);
+    logs.promoteFuture = (...args) => (broker.writer(1, '/b').pause(), promote(...args));
+  }
+
+  it('completes under load without a blocking read', async () => {
+    const broker = await setUp({ 'log.dir.write.buffer.bytes': `${1 << 20}` }, true);
+    const values = ['a', 'b', ...['c', 'd', 'e'].map((value) => value.repeat(500_000))];
+    for (const value of values.slice(2)) await broker.produced(1, [value]);
+    broker.kill(1, 'process');
+    await broker.start(1);
+    await broker.time.advance(5_000);
+    place(broker, '/b');
+    while (values.length < 100 && partitionOf(broker).directory.path === '/data') {
+      broker.produce(1, [`${values.length}`]);
+      values.push(`${values.length}`);
+      await broker.time.advance(0.05);
+    }
+    expect(values.length).toBeLessThan(100);
+    await broker.time.advance(100);
+    expect(directoriesOf(broker).map(({ logs }) => logs.queue.blockingReads)).toEqual([0, 0]);
+    expect(await broker.readable(1)).toEqual(values);
+  });
+
+  it('acknowledges what the stalled source lacks only once the future log is renamed on disk', async () => {
+    const broker = await setUp({}, true);
+    broker.writer(1).pause();
+    const response = broker.produce(1, ['c']);
+    freezeAtSwitch(broker);
+    place(broker, '/b');
+    await broker.time.advance(1_000);
+    expect([partitionOf(broker).directory.path, response.outcome]).toEqual(['/b', undefined]);
+    broker.writer(1, '/b').resume();
+    await broker.time.advance(1);
+    expect(response.outcome?.error).toBe('NONE');
+    broker.kill(1, 'process');
+    await broker.start(1);
+    await broker.time.advance(5_000);
+    expect(await broker.readable(1)).toEqual(['a', 'b', 'c']);
+  });
+
+  it('does not take back an acknowledgement above the high watermark', async () => {
+    const config = { 'replica.alter.log.dirs.io.max.bytes.per.second': '100' };
+    const broker = new ReplicaFixture({ directories: ['/data', '/b'], config, writesBehind: true });
+    for (const id of [1, 2]) await broker.start(id);
+    broker.createTopic([1, 2]);
+    await broker.time.advance(100);
+    broker.writer(2).pause();
+    await broker.produced(1, ['a'], { acks: 1 });
+    place(broker, '/b');
+    // The switch copies the last of these records, and so begins with a write that is still queued.
+    for (let count = 0; count < 10; count += 1) {
+      await broker.time.advance(500);
+      expect((await broker.produced(1, ['b'], { acks: 1 })).error).toBe('NONE');
+    }
+    expect(dirs(broker)).toEqual(['/data/events-0-delete', '/b/events-0']);
+  });
+
+  it('back to the source waits until the stalled target has replaced the old log', async () => {
+    const broker = await setUp({}, true);
+    freezeAtSwitch(broker);
+    place(broker, '/b');
+    await broker.time.advance(100);
+    expect(place(broker, '/data')).toBe('NONE');
+    await broker.time.advance(1_000);
+    broker.writer(1, '/b').resume();
+    await broker.time.advance(2_000);
+    expect([partitionOf(broker).directory.path, await broker.readable(1)]).toEqual(['/data', ['a', 'b']]);
+    expect(directoriesOf(broker).map(({ failure }) => failure)).toEqual([undefined, undefined]);
+  });
+
+  it('retains the old log while the target is full after the switch', async () => {
+    const broker = await setUp({}, true);
+    const { logs } = directoriesOf(broker)[1]!;
+    const promote = logs.promoteFuture.bind(logs);
+    logs.promoteFuture = (...args) => {
+      broker.disk(1).fail({ operation: 'rename', code: 'ENOSPC', pathIncludes: '/b/' });
+      promote(...args);
+    };
+    place(broker, '/b');
+    await broker.time.advance(1_000);
+    expect(dirs(broker)).toEqual(['/data/events-0', '/b/events-0-future']);
+    broker.disk(1).clearFaults();
+    await broker.time.advance(2_000);
+    expect(dirs(broker)).toEqual(['/data/events-0-delete', '/b/events-0']);
   });
 });

@@ -13,7 +13,7 @@ import { completeCopy, copySlice } from './copy-log';
 const SLICE_BYTES = 1024 * 1024;
 /** Concurrent moves per target directory: moves that wait for free space in one must not block the moves out of it. */
 const RUNNING_MAX = 4;
-/** Retry delay while the target directory is full or the log is being compacted. */
+/** Retry delay while the target directory is full or the switch is hindered. */
 const BLOCKED_RETRY_MS = 500;
 
 export interface ReplicaMovesOptions extends ThrottlerOptions {
@@ -122,17 +122,18 @@ export class ReplicaMoves {
     const { partition, target } = move;
     const { logger } = this.options;
     const facts = { ...partition.topicPartition, from: partition.directory.path, to: target.path };
-    let hasArrived = false;
+    const futureDir = move.copy.dir;
     try {
-      hasArrived = await this.#move(move);
-      if (hasArrived) logger.info('replica moved to another log directory', facts);
+      if (await this.#move(move)) logger.info('replica moved to another log directory', facts);
     } catch (error) {
       if (error instanceof InvariantViolation) throw error;
       logger.error('failed to move replica to another log directory; abandoning the move', { ...facts, error });
       if (error instanceof DiskError && error.path.startsWith(target.path)) this.#failed(target, error);
     }
     this.#running.delete(move);
-    if (this.#isClosed) return;
+    const hasArrived = move.copy.dir !== futureDir;
+    // `close` abandons the future logs of the moves that remain.
+    if (this.#isClosed && !hasArrived) return;
     if (this.#moves.get(partition) === move) this.#moves.delete(partition);
     if (!hasArrived) await this.#drop(move);
     this.#runNext();
@@ -140,33 +141,53 @@ export class ReplicaMoves {
 
   /** Runs a move. Resolves to true if it completed, or to false if it was cancelled. */
   async #move(move: ReplicaMove): Promise<boolean> {
-    const { copy } = move;
+    const { partition, copy } = move;
     if (!(await this.#catchUp(move))) return false;
-    // Fsync the bulk of the copy first, so that few records arrive while the rest is synced.
+    // Fsync the bulk of the copy first, so that the sync after the switch is short.
     await copy.flush();
-    if (!(await this.#catchUp(move))) return false;
-    await copy.close();
-    if (!this.#isActive(move)) return false;
-    await this.#switchLogs(move);
-    return true;
+    for (let before = copy.logEndOffset; await this.#catchUp(move); before = copy.logEndOffset) {
+      if (!this.#isActive(move)) return false;
+      if (this.#isHindered(move)) await this.#throttler.sleep(BLOCKED_RETRY_MS);
+      else if (copy.isFlushing) await copy.flush();
+      else {
+        const completed = completeCopy(partition.log, copy, SLICE_BYTES);
+        if (!completed.ok) throw new Error(completed.error.message);
+        if (completed.value && !copy.isFlushing) return this.#switchLogs(move);
+        // A log that ends inside an offset gap can be copied only once it has another batch.
+        if (!completed.value && copy.logEndOffset === before) await this.#throttler.sleep(BLOCKED_RETRY_MS);
+      }
+    }
+    return false;
   }
 
   /**
-   * Copies until the future log has caught up and no compaction is running. Resolves to false if the move is cancelled.
+   * Copies until a slice has reached the log end, and waits until that is written. Resolves to false if the move is cancelled.
    */
   async #catchUp(move: ReplicaMove): Promise<boolean> {
     const { partition, target, copy } = move;
     while (this.#isActive(move)) {
       const hasCapacity =
-        copy.logEndOffset >= partition.log.logEndOffset || target.diskSpace.admitReplicated(SLICE_BYTES);
+        copy.writtenOffset === copy.logEndOffset &&
+        (copy.logEndOffset >= partition.log.logEndOffset || target.diskSpace.admitReplicated(SLICE_BYTES));
       const copied = hasCapacity ? await copySlice(partition.log, copy, SLICE_BYTES) : success(0);
       if (!this.#isActive(move)) return false;
       if (!copied.ok) throw new Error(copied.error.message);
-      const isHindered = !hasCapacity || this.options.isCompacting(partition);
-      if (copied.value === 0 && !isHindered) return true;
-      await (copied.value === 0 ? this.#throttler.sleep(BLOCKED_RETRY_MS) : this.#throttler.pause(copied.value));
+      const hasReachedEnd = hasCapacity && (copied.value === 0 || copy.logEndOffset >= partition.log.logEndOffset);
+      if (!hasCapacity) await this.#throttler.sleep(BLOCKED_RETRY_MS);
+      else if (copied.value > 0) await this.#throttler.pause(copied.value);
+      await target.logs.queue.drained();
+      // On a full disk, the writes are still queued.
+      if (hasReachedEnd && copy.writtenOffset === copy.logEndOffset) return true;
     }
     return false;
+  }
+
+  /** Whether the partition must not switch logs yet. */
+  #isHindered({ partition, target }: ReplicaMove): boolean {
+    // After a move back, the log that the first move has left may still be waiting for its deletion.
+    if (target.logs.get(partition.topicPartition) !== undefined) return true;
+    // After a crash, the old log would win with the records that it has failed to truncate.
+    return partition.isSyncingTruncation || this.options.isCompacting(partition);
   }
 
   #isActive(move: ReplicaMove): boolean {
@@ -177,24 +198,31 @@ export class ReplicaMoves {
   }
 
   /**
-   * Switches the partition to the future log in one turn of the event loop, and deletes the old log after the fsync.
+   * Switches the partition to the complete future log in this turn of the event loop, and deletes the old log after the fsync.
+   * Resolves to false if the broker stops first; its next start deletes the shorter log.
    */
-  async #switchLogs({ partition, target, copy }: ReplicaMove): Promise<void> {
-    const { topicPartition, topicId, settings, log: former, directory: source } = partition;
-    const log = target.logs.promoteFuture(copy, { topicPartition, topicId, config: settings.log });
+  async #switchLogs({ partition, target, copy }: ReplicaMove): Promise<boolean> {
+    const { topicPartition, settings, log: former, directory: source } = partition;
+    target.logs.promoteFuture(copy, former);
+    copy.reconfigure(settings.log);
     try {
-      const completed = completeCopy(former, log, SLICE_BYTES);
-      if (!completed.ok) throw new Error(completed.error.message);
+      const deleted = copy.deleteRecordsBefore(former.logStartOffset);
+      if (!deleted.ok) throw new Error(deleted.error.message);
     } catch (error) {
       await target.logs.delete(topicPartition, 0);
       throw error;
     }
-    partition.moveTo(target, log);
+    partition.moveTo(target, copy);
     this.options.onMoved(partition);
-    await log.flush();
+    const unlessFull = (error: unknown): undefined => {
+      if (!(error instanceof DiskError && error.isOutOfSpace)) throw error;
+    };
+    while ((await copy.flush().catch(unlessFull)) === undefined)
+      if (!(await this.#throttler.sleep(BLOCKED_RETRY_MS))) return false;
     if (source.failure === undefined && source.logs.get(topicPartition) === former) {
       await source.logs.delete(topicPartition, settings.fileDeleteDelayMs);
     }
+    return true;
   }
 
   async #drop({ target, copy }: ReplicaMove): Promise<void> {

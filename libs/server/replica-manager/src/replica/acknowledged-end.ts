@@ -1,5 +1,5 @@
 import type { PartitionLog } from '@milena/log-store';
-import { maxOffset, minOffset, type Offset } from '@milena/model';
+import { maxOffset, minOffset, ZERO_OFFSET, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
 
 /** The parts of a log that `AcknowledgedEnd` uses. */
@@ -12,6 +12,8 @@ export type SyncedLog = Pick<PartitionLog, 'logEndOffset' | 'writtenOffset' | 'r
  */
 export class AcknowledgedEnd {
   #offset: Offset;
+  /** What the log before a move between log directories has acknowledged. That log stays until this one is synced. */
+  #inherited = ZERO_OFFSET;
   #syncing: Promise<void> | undefined;
   /** Whether the log was truncated since the last fsync began. */
   #isTruncated = false;
@@ -35,7 +37,12 @@ export class AcknowledgedEnd {
   }
 
   get offset(): Offset {
-    return this.#offset;
+    return maxOffset(this.#offset, this.#inherited);
+  }
+
+  /** Continues from the offset of the log that this one replaces. */
+  inherit({ offset }: AcknowledgedEnd): void {
+    this.#inherited = offset;
   }
 
   /** Whether a truncation is not yet durable. */
@@ -67,6 +74,7 @@ export class AcknowledgedEnd {
    */
   truncated(): void {
     this.#offset = minOffset(this.#offset, this.log.logEndOffset);
+    this.#inherited = minOffset(this.#inherited, this.log.logEndOffset);
     this.#isTruncated = true;
     this.#syncing ??= this.#sync();
   }

@@ -101,10 +101,12 @@ export class LocalReplica {
 
   /** Replaces the log. The caller must then call `acknowledged.appended()`, as after the constructor. */
   switchLog(directory: BrokerDirectory, log: PartitionLog): void {
-    this.#acknowledged.close();
+    const former = this.#acknowledged;
+    former.close();
     this.#directory = directory;
     this.#log = log;
     this.#acknowledged = this.#watchLog();
+    this.#acknowledged.inherit(former);
   }
 
   #watchLog(): AcknowledgedEnd {
