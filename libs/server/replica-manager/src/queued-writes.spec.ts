@@ -139,6 +139,24 @@ describe('a broker whose writes are queued', () => {
     expect(await cluster.readable(1)).toEqual(['first', 'second', 'fourth']);
   });
 
+  it('frees space by retention while the disk cannot even create the next segment', async () => {
+    const cluster = new ReplicaFixture({ writesBehind: true, config: { 'log.retention.check.interval.ms': '1000' } });
+    await cluster.start(1);
+    cluster.createTopic([1], {}, { 'segment.ms': '10', 'retention.ms': '5000' });
+    for (const value of ['a', 'b', 'c']) {
+      await cluster.time.advance(100);
+      await cluster.produced(1, [value]);
+    }
+    await cluster.time.advance(1000);
+    const disk = cluster.disk(1);
+    const [dir] = disk.list('/data').filter((name) => disk.isDirectory(`/data/${name}`));
+    const segments = () => disk.list(`/data/${dir}`).filter((name) => name.includes('.log'));
+    expect(segments()).toHaveLength(3);
+    disk.fail({ operation: 'open', code: 'ENOSPC', pathIncludes: '3.log' });
+    await cluster.time.advance(10_000);
+    expect(segments()).toEqual(['00000000000000000002.log']);
+  });
+
   it('fails the requests that wait for a write that has failed', async () => {
     const cluster = await startCluster([1]);
     cluster.disk(1).fail({ operation: 'pwrite', code: 'EIO' });

@@ -24,7 +24,7 @@ export function deleteRecordsBefore(log: LogState, before: Offset): Result<Offse
  */
 export function deleteOldSegments(log: LogState, now: TimestampMs, highWatermark: Offset): number {
   const { segments, config, logStartOffset, logEndOffset } = log;
-  let count = countDeletableSegments({
+  const count = countDeletableSegments({
     segments,
     config,
     logStartOffset,
@@ -33,10 +33,16 @@ export function deleteOldSegments(log: LogState, now: TimestampMs, highWatermark
     now,
     isUploaded: false,
   });
-  // Deleting the closed segments frees the space that the next call needs for the roll.
-  if (count > 0 && count === segments.all.length && !tryRoll(log, { deletesAll: true })) count -= 1;
+  if (count === 0 || count < segments.all.length) return deleteFirst(log, count, highWatermark);
+  // The closed segments go first: on a full disk the roll needs their space, and a queued one would hold them back.
+  const closed = deleteFirst(log, count - 1, highWatermark);
+  return closed + deleteFirst(log, tryRoll(log, { deletesAll: true }) ? 1 : 0, highWatermark);
+}
+
+/** Deletes the first `count` segments for retention, and returns `count`. */
+function deleteFirst(log: LogState, count: number, highWatermark: Offset): number {
   if (count === 0) return 0;
-  const end = segments.endOf(count - 1, log.logEndOffset);
+  const end = log.segments.endOf(count - 1, log.logEndOffset);
   invariant(end <= highWatermark, 'retention must not delete uncommitted records', {
     dir: log.options.dir,
     end,

@@ -151,7 +151,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
     const { parent, name } = this.#tree.placeOf(path, 'open');
     const node = found ?? new TreeNode(name, undefined);
     const slot: FileSlot = { path, file: undefined };
-    // A file that somebody has copied here since the startup is not in the tree, and must not be overwritten.
+    // A file that an operator has copied here since the startup is not in the tree, and must not be overwritten.
     const options = found === undefined ? { create, exclusive: true, readOnly } : { readOnly };
     this.#submitNamed({ kind: 'open', slot, path, options }, node);
     if (found === undefined) {
