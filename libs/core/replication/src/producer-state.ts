@@ -101,7 +101,7 @@ export class ProducerState {
   #mayHaveDropped = false;
 
   constructor(
-    private readonly mirrored: MirroredEpochs = { firstLocalEpoch: undefined },
+    public mirrored: MirroredEpochs = { firstLocalEpoch: undefined },
     private readonly producersMax = 100_000,
   ) {}
 

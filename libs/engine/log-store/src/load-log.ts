@@ -18,9 +18,10 @@ import { hasMovedUp, type BatchSurroundings } from './segments/moved-base-offset
 import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import { quarantine } from './segments/quarantine';
-import { rebuildProducers } from './rebuild-producers';
+import { replayProducers } from './rebuild-producers';
 import { isTornAppend, mayFollowInSegment, overflowsSegment, scanValidBatches } from './segments/scan-valid-batches';
 import { parseSegmentFileName, segmentFileName } from './segments/segment-files';
+import { runReadSteps } from './segments/read-steps';
 import { SegmentList } from './segments/segment-list';
 import { unsupportedMagicAt } from './segments/unsupported-magic';
 import { readTextFile } from './checkpoints/small-file';
@@ -405,8 +406,9 @@ class LogLoader {
     );
     const segments = this.#segments;
     // The scrubber repairs these at once. A consumer that waits for a skipped marker would never read and report it.
-    for (const segment of rebuildProducers({ producers, snapshots, segments, localStart, unindexed }))
+    for (const segment of runReadSteps(replayProducers({ producers, snapshots, segments, localStart, unindexed })))
       markCorrupt(segment, segments.endOf(segments.all.indexOf(segment), this.#end));
+    segments.all.at(-1)?.loadFirstTimestamp();
     const durableEnd = minOffset(maxOffset(this.#recoveryPoint, this.#lastGapEnd), this.#end);
     return {
       segments,

@@ -1,16 +1,33 @@
+import { ProducerState } from '@milena/replication';
+import type { PlannedChange } from './disk-reads/prepared-change';
+import { localLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
-import { rebuildProducersOf } from './rebuild-producers';
+import { replayProducers } from './rebuild-producers';
 import { failLogOnError } from './truncate-log';
+
+/** The plan for `PartitionLog.markMirrored`: the producer state under the new marker, or undefined if that is unchanged. */
+export const MIRRORING: PlannedChange<number, ProducerState | undefined> = {
+  *plan(log, firstLocalEpoch) {
+    const { snapshots, segments, mirrorMarker } = log;
+    const before = mirrorMarker.firstLocalEpoch;
+    if (firstLocalEpoch === before || segments.isEmpty) return undefined;
+    // A power failure can undo a change of the marker and leave later batches, which recovery has then misjudged.
+    if (log.epochs.latestEpoch < Math.min(before ?? 0, firstLocalEpoch)) return undefined;
+    const producers = new ProducerState({ firstLocalEpoch });
+    yield* replayProducers({ producers, snapshots, segments, localStart: localLogStartOffset(log) });
+    producers.mirrored = mirrorMarker;
+    return producers;
+  },
+  isCurrent: () => true,
+};
 
 /** Implements `PartitionLog.markMirrored`. A log that cannot store the epoch fails: it would mistake its producers. */
 export function markMirrored(log: LogState, firstLocalEpoch: number): void {
-  const before = log.mirrorMarker.firstLocalEpoch;
-  if (firstLocalEpoch === before) return;
+  if (firstLocalEpoch === log.mirrorMarker.firstLocalEpoch) return;
   failLogOnError(log, () => {
+    const producers = log.mirroring.take(log, firstLocalEpoch);
     log.mirrorMarker.set(firstLocalEpoch);
-    if (log.segments.isEmpty) return;
-    log.flusher.directoryChanged();
-    // A power failure can undo a change of the marker and leave later batches, which recovery has then misjudged.
-    if (log.epochs.latestEpoch >= Math.min(before ?? 0, firstLocalEpoch)) rebuildProducersOf(log);
+    log.producers = producers ?? log.producers;
+    if (!log.segments.isEmpty) log.flusher.directoryChanged();
   });
 }

@@ -1,6 +1,6 @@
 import type { LazyBytes } from '@milena/bytes';
 import type { Failure, Offset, TimestampMs, TopicPartition, Uuid } from '@milena/model';
-import type { Clock, Disk, DiskQueue, Logger } from '@milena/platform';
+import type { Clock, Disk, DiskQueue, Logger, Timers } from '@milena/platform';
 import type { DiskReads } from './disk-reads/disk-reads';
 import type { LogConfig } from './log-config';
 import type { RecoveryRules } from './recovery-rules';
@@ -12,6 +12,8 @@ export interface PartitionLogOptions {
   /** The queue of `disk`, if that is a `QueuedDisk`. */
   readonly queue?: DiskQueue | undefined;
   readonly clock: Clock;
+  /** With them, `prepareTruncation` and `prepareMirroring` yield to the event loop even if all their bytes are in memory. */
+  readonly timers?: Timers | undefined;
   readonly logger: Logger;
   /** Path of the partition directory. It is created if missing. `PartitionLog.renameTo` changes it. */
   dir: string;

@@ -1,6 +1,7 @@
 import {
   failure,
   minOffset,
+  success,
   type Offset,
   type ProducerId,
   type Result,
@@ -19,7 +20,9 @@ import { findCleanablePart } from './compaction/find-cleanable-part';
 import { deleteOldSegments, deleteRecordsBefore } from './segments/delete-segments';
 import { LogIntegrity } from './integrity/log-integrity';
 import { BackgroundLookup } from './disk-reads/background-lookup';
+import { findAborted } from './disk-reads/read-batches';
 import type { LogCorruption } from './disk-reads/read-verified';
+import { runRead } from './disk-reads/run-read';
 import { fetchRecords, type FetchAttempt } from './fetch-records';
 import type { LogConfig } from './log-config';
 import { localLogStartOffset } from './log-start';
@@ -196,6 +199,11 @@ export class PartitionLog {
     return this.log.mirrorMarker.firstLocalEpoch;
   }
 
+  /** Like `prepareTruncation`, for `markMirrored`, which may have to rebuild the producer state. */
+  prepareMirroring(firstLocalEpoch: number): Promise<void> | undefined {
+    return this.unusable === undefined ? this.log.mirroring.prepare(this.log, firstLocalEpoch) : undefined;
+  }
+
   /**
    * Stores that the batches below leader epoch `firstLocalEpoch` come from another cluster (decision 88), so that they
    * leave no producer state except for open transactions. Call it before they are appended. Throws DiskError.
@@ -219,6 +227,11 @@ export class PartitionLog {
    */
   abortedTransactions(from: Offset, upTo: Offset): readonly AbortedTransaction[] {
     return abortedTransactions(this.#working(), from, upTo);
+  }
+
+  /** Like `abortedTransactions`, but off the event loop. Errors: CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR. */
+  abortedTransactionsAsync(from: Offset, upTo: Offset): Promise<Result<readonly AbortedTransaction[]>> {
+    return this.#guardedAsync(() => runRead(this.log, async () => success(await findAborted(this.log, from, upTo))));
   }
 
   /** The KAFKA_STORAGE_ERROR that methods return because the log has failed or is closed; otherwise undefined. */
@@ -366,6 +379,15 @@ export class PartitionLog {
    */
   offsetOfMaxTimestamp(): Result<TimestampedOffset | undefined> {
     return this.#guarded(() => offsetOfMaxTimestamp(this.log));
+  }
+
+  /**
+   * Reads what `truncateTo(to)` needs off the event loop. Returns undefined if that call would not block now. Otherwise
+   * call this again once the promise has resolved, because the log may have changed. The promise never rejects:
+   * `truncateTo` throws the error.
+   */
+  prepareTruncation(to: Offset): Promise<void> | undefined {
+    return this.unusable === undefined ? this.log.truncation.prepare(this.log, to) : undefined;
   }
 
   /**

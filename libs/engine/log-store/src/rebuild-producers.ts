@@ -2,13 +2,13 @@ import { MalformedInput } from '@milena/bytes';
 import { maxOffset, NO_PRODUCER_ID, type Offset } from '@milena/model';
 import { verifyCrc } from '@milena/record-batch';
 import type { ProducerState } from '@milena/replication';
-import { localLogStartOffset } from './log-start';
-import type { LogState } from './log-state';
 import { loggedBatch, updateProducerState } from './logged-batch';
-import type { ScannedBatch } from './segments/batch-scan';
+import type { BatchBoundary } from './segments/batch-boundary';
+import { scanHeaders, STEP_BYTES, type ScannedBatch } from './segments/batch-scan';
 import { FileWindow } from './segments/file-window';
 import type { LogSegment } from './segments/log-segment';
 import type { ProducerSnapshots } from './checkpoints/producer-snapshots';
+import { readStep, type ReadSteps } from './segments/read-steps';
 import type { SegmentList } from './segments/segment-list';
 
 /** The inputs of a producer state rebuild, and the state to fill. */
@@ -20,73 +20,85 @@ export interface ProducerRebuild {
   readonly localStart: Offset;
   /** Segments whose transaction index must be rebuilt, in ascending order. */
   readonly unindexed?: readonly LogSegment[];
+  /** The batch boundary at which the replay ends, because the log is about to be truncated there. Default: the log end. */
+  readonly upTo?: BatchBoundary & { readonly segment: LogSegment };
 }
 
 /**
  * Rebuilds the producer state from the newest valid snapshot and all batches after it. Returns the segments in which it
  * skipped corrupt batches: the state may be wrong until they are repaired.
  */
-export function rebuildProducers(rebuild: ProducerRebuild): ReadonlySet<LogSegment> {
-  const { producers, snapshots, segments, localStart, unindexed = [] } = rebuild;
-  const snapshot = snapshots.loadNewest(localStart, unindexed[0]?.baseOffset);
+export function* replayProducers(rebuild: ProducerRebuild): ReadSteps<ReadonlySet<LogSegment>> {
+  const { producers, snapshots, segments, localStart, unindexed = [], upTo } = rebuild;
+  const snapshot = yield* readStep(() => snapshots.loadNewest(localStart, upTo?.offset ?? unindexed[0]?.baseOffset));
   producers.restore(snapshot.entries);
   for (const segment of unindexed) segment.transactionIndex.clear();
   const corrupt = new Set<LogSegment>();
-  for (const segment of segments.from(snapshot.offset)) {
-    const onSkipped = (): void => void corrupt.add(segment);
+  const replayed = segments.from(snapshot.offset).filter(({ baseOffset }) => baseOffset <= (upTo?.offset ?? Infinity));
+  for (const [index, segment] of replayed.entries()) {
     const indexed = unindexed.includes(segment) ? segment : undefined;
-    const batches = untilCorrupt(() => segment.headersFrom(maxOffset(snapshot.offset, segment.baseOffset)), onSkipped);
-    // Recovery has just verified the segments that it left unindexed.
-    for (const batch of indexed === undefined ? skipCorrupt(segments, segment, batches, onSkipped) : batches) {
-      // Without a snapshot, the replay begins at the log start offset, which DeleteRecords can move into a batch.
-      if (batch.header.lastOffset < snapshot.offset) continue;
-      updateProducerState(
-        producers,
-        loggedBatch(batch.header, () => segment.bytesOf(batch)),
-        indexed,
-      );
+    const range = {
+      segment,
+      from: snapshot.offset,
+      end: segment === upTo?.segment ? upTo.position : segment.size,
+      // Recovery has just verified the segments that it left unindexed.
+      closedAt: indexed === undefined ? replayed[index + 1]?.baseOffset : undefined,
+    };
+    let position = yield* readStep(() => segment.indexedPosition(maxOffset(snapshot.offset, segment.baseOffset)));
+    while (position < range.end) {
+      const start = position;
+      const { batches, next, hasSkipped } = yield* readStep(() => readBatches(range, start));
+      for (const batch of batches) updateProducerState(producers, batch, indexed);
+      if (hasSkipped) corrupt.add(segment);
+      position = next;
     }
   }
   return corrupt;
 }
 
-/** Rebuilds the producer state of an open log that has a segment. */
-export function rebuildProducersOf(log: LogState): void {
-  const { producers, snapshots, segments } = log;
-  rebuildProducers({ producers, snapshots, segments, localStart: localLogStartOffset(log) });
+/** The part of a segment that is replayed: from offset `from` to the file position `end`. */
+interface ReplayedRange {
+  readonly segment: LogSegment;
+  readonly from: Offset;
+  readonly end: number;
+  /** The end offset of a closed segment whose batches must be verified. */
+  readonly closedAt: Offset | undefined;
 }
 
 /**
- * Yields the results of `scan` until it meets a corrupt batch. Corruption in one segment must not prevent the rest of
- * the log from loading.
+ * Reads one step's batches of producers. Leaves out the corrupt batches of a closed segment, which stay in the log until they
+ * are repaired. Their headers could invent a producer, or a transaction that never ends.
  */
-function* untilCorrupt<T>(scan: () => Iterable<T>, onSkipped: () => void): Generator<T, void, undefined> {
+function readBatches(range: ReplayedRange, start: number) {
+  const { segment, from, closedAt } = range;
+  const { scanned, next, isBroken } = scanStep(range, start);
+  const window = new FileWindow(segment.file, next);
+  const isIntact = ({ header, position }: ScannedBatch): boolean =>
+    closedAt === undefined ||
+    (header.baseOffset >= segment.baseOffset &&
+      header.nextOffset <= closedAt &&
+      verifyCrc(window.bytes(position, header.sizeInBytes)));
+  const intact = scanned.filter(isIntact);
+  const batches = intact
+    // Without a snapshot, the replay begins at the log start offset, which DeleteRecords can move into a batch.
+    .filter(({ header }) => header.lastOffset >= from)
+    .map((batch) => loggedBatch(batch.header, () => segment.bytesOf(batch)));
+  return { batches, next: isBroken ? range.end : next, hasSkipped: isBroken || intact.length < scanned.length };
+}
+
+/** An invalid header ends the scan of its segment. It must not prevent the rest of the log from loading. */
+function scanStep({ segment, end }: ReplayedRange, start: number) {
+  const scanned: ScannedBatch[] = [];
+  let next = start;
   try {
-    for (const result of scan()) yield result;
+    for (const batch of scanHeaders(segment.file, start, end)) {
+      if (batch.header.producerId !== NO_PRODUCER_ID) scanned.push(batch);
+      next += batch.header.sizeInBytes;
+      if (next - start >= STEP_BYTES) break;
+    }
+    return { scanned, next, isBroken: false };
   } catch (error) {
     if (!(error instanceof MalformedInput)) throw error;
-    onSkipped();
-  }
-}
-
-/**
- * Leaves out the corrupt batches of a closed segment, which stay in the log until they are repaired. Their headers could
- * invent a producer, or a transaction that never ends.
- */
-function* skipCorrupt(
-  segments: SegmentList,
-  segment: LogSegment,
-  batches: Iterable<ScannedBatch>,
-  onSkipped: () => void,
-): Generator<ScannedBatch, void, undefined> {
-  if (!segments.isClosed(segment)) return yield* batches;
-  const end = segments.endOf(segments.all.indexOf(segment), segments.active.baseOffset);
-  const window = new FileWindow(segment.file, segment.size);
-  for (const batch of batches) {
-    const { producerId, baseOffset, nextOffset, sizeInBytes } = batch.header;
-    if (producerId === NO_PRODUCER_ID) continue;
-    const isInSegment = baseOffset >= segment.baseOffset && nextOffset <= end;
-    if (isInSegment && verifyCrc(window.bytes(batch.position, sizeInBytes))) yield batch;
-    else onSkipped();
+    return { scanned, next, isBroken: true };
   }
 }

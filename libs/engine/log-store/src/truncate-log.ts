@@ -1,11 +1,10 @@
 import { MalformedInput } from '@milena/bytes';
 import { maxOffset, minOffset, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
-import { scanHeaders, type ScannedBatch } from './segments/batch-scan';
 import type { LogSegment } from './segments/log-segment';
 import { setLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
-import { rebuildProducersOf } from './rebuild-producers';
+import type { TruncationPlan } from './plan-truncation';
 import { addSegment, createPartitionDirectory } from './roll-log';
 
 /**
@@ -32,27 +31,7 @@ export function removeSegments(log: LogState, removed: readonly LogSegment[]): v
 
 /** Implements `PartitionLog.truncateTo`: removes all batches that contain offsets from `to` on. */
 export function truncateTo(log: LogState, to: Offset): boolean {
-  const isMirrored = log.mirrorMarker.firstLocalEpoch !== undefined && to < log.logEndOffset;
-  return failLogOnError(log, () => truncateSegments(log, isMirrored ? endOfBatchesBelow(log, to) : to));
-}
-
-/**
- * Returns the end of the last batch below `to`, or the log start offset if that is between them. The log of a mirror must
- * not end inside an offset gap: no batch would take its followers there, and its last epoch may end earlier at the source.
- */
-function endOfBatchesBelow({ segments, logStartOffset }: LogState, to: Offset): Offset {
-  const start = minOffset(logStartOffset, to);
-  for (const segment of segments.all.filter(({ baseOffset }) => baseOffset < to).reverse()) {
-    const end = endOfBatchAt(segment, segment.find(to)?.position ?? segment.size);
-    if (end !== undefined) return maxOffset(start, end);
-  }
-  return start;
-}
-
-/** Returns the offset after the batch that ends at the file position `position`, or undefined for position 0. */
-function endOfBatchAt(segment: LogSegment, position: number): Offset | undefined {
-  if (position === 0) return undefined;
-  return [...scanHeaders(segment.file, segment.batchStartBefore(position - 1), position)].at(-1)?.header.nextOffset;
+  return failLogOnError(log, () => applyTruncation(log, log.truncation.take(log, to)));
 }
 
 /** Implements `PartitionLog.truncateFullyAndStartAt`: removes all data and starts an empty log at `startOffset`. */
@@ -76,56 +55,28 @@ export function failLogOnError<T>(log: LogState, change: () => T): T {
   }
 }
 
-function truncateSegments(log: LogState, to: Offset): boolean {
-  if (to >= log.logEndOffset) {
+function applyTruncation(log: LogState, plan: TruncationPlan): boolean {
+  const { to } = plan;
+  if (plan.kind === 'nothing') {
     // Epochs may have been assigned beyond the data (KAFKA-10706).
     if (log.epochs.truncateFromEnd(to)) log.flusher.epochsChanged();
     return false;
   }
-  if (to < log.segments.first.baseOffset) {
+  if (plan.kind === 'everything') {
     // A tiered log has no producer state for such an offset, and must not claim that the records below it are deleted.
     const start = minOffset(to, log.logStartOffset);
     startOver(log, start, start);
     return true;
   }
+  const { end, segment, cut } = plan;
   if (to < log.flusher.recoveryPoint) markTruncation(log, to);
-  const above = log.segments.takeAbove(to);
-  const activeEnd = above[0]?.baseOffset ?? log.logEndOffset;
-  removeSegments(log, above.toReversed());
-  const { active } = log.segments;
-  const cut = firstBatchToTruncate(active, to, activeEnd);
-  // Batches cannot be split, so truncating inside a batch removes all of it.
-  const end = cut === undefined ? to : minOffset(to, cut.header.baseOffset);
-  if (cut !== undefined) active.truncate(cut.position, end);
+  removeSegments(log, log.segments.takeAbove(to).toReversed());
+  if (cut !== undefined) segment.applyCut(cut);
   settle(log, end);
-  log.writtenEndOffset = endOfBatchAt(active, active.size) ?? active.baseOffset;
+  log.writtenEndOffset = plan.writtenEndOffset;
   log.snapshots.removeWhere((at) => at > end);
-  // A marker that is mirrored, or whose producer has expired, leaves no producer state. Without it, its transaction is open again.
-  const { size, mayHaveDropped } = log.producers;
-  if (size > 0 || mayHaveDropped || log.mirrorMarker.firstLocalEpoch !== undefined) rebuildProducersOf(log);
+  log.producers = plan.producers ?? log.producers;
   return true;
-}
-
-/**
- * Finds the first batch to truncate, or undefined if there is none. Throws MalformedInput if offsets do not increase:
- * the CRC does not cover them, and a corrupt one could cause batches below `to` to be truncated too. Compaction leaves
- * offset gaps between batches, so the batch after the truncation point is checked as well.
- */
-function firstBatchToTruncate(segment: LogSegment, to: Offset, end: Offset): ScannedBatch | undefined {
-  let found: ScannedBatch | undefined;
-  let next: Offset | undefined;
-  for (const batch of segment.headersFrom(to)) {
-    const { baseOffset, lastOffset, nextOffset } = batch.header;
-    if (next !== undefined && baseOffset < next) {
-      throw new MalformedInput(`batch starts at offset ${baseOffset}, expected ${next} or higher`);
-    }
-    if (found !== undefined) return found;
-    if (lastOffset >= to) found = batch;
-    next = nextOffset;
-  }
-  if (next !== undefined && next > end)
-    throw new MalformedInput(`last batch ends at offset ${next}, beyond the segment end offset ${end}`);
-  return found;
 }
 
 function startOver(log: LogState, startOffset: Offset, logStartOffset: Offset): void {

@@ -224,12 +224,13 @@ export class LogDirectory {
   }
 
   #open(dir: string, log: NewLog): PartitionLog {
-    const { disk, clock, logger, reads } = this.options;
+    const { disk, clock, timers, logger, reads } = this.options;
     const open = disk.exists(dir) ? openPartitionLog : newPartitionLog;
     return open({
       disk,
       queue: this.queue,
       clock,
+      timers,
       logger,
       reads,
       dir,

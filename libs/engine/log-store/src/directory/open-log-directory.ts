@@ -153,6 +153,7 @@ function openPartitions(
       dir,
       topicPartition,
       config,
+      timers: options.timers,
       reads: options.reads,
       recoveryPoint: recoveryPoints.get(name) ?? ZERO_OFFSET,
       logStartOffset: logStarts.get(name) ?? ZERO_OFFSET,

@@ -10,6 +10,8 @@ export interface ScannedBatch {
 
 const CHUNK_BYTES_MIN = 4 * 1024;
 const CHUNK_BYTES_MAX = 64 * 1024;
+/** The bytes of a segment that one of the `ReadSteps` of a long scan covers. One read from the disk loads them. */
+export const STEP_BYTES = 128 * 1024;
 const NO_BYTES = Buffer.alloc(0);
 
 /**

@@ -10,6 +10,12 @@ export const BLOCK_ENTRIES = 256;
 /** Number of entries of an offset index or time index that share one write. */
 export const BUFFERED_ENTRIES = 32;
 
+/** The first `count` entries of an index. `last` is all that the index needs of them once the others are gone. */
+export interface IndexPrefix<Entry> {
+  readonly count: number;
+  readonly last: Entry;
+}
+
 /**
  * A file of fixed-size entries that are appended in order and searched on disk; the base of all segment indexes. The
  * file is created by the first entry or by `finish`, so an empty partition has none.
@@ -20,6 +26,8 @@ export const BUFFERED_ENTRIES = 32;
 export class IndexFile {
   /** Whether the file already existed when this object was created. */
   readonly wasFound: boolean;
+  /** Counts the calls that removed or replaced entries. */
+  rewrites = 0;
   readonly #entry: Buffer;
   #file: DiskFile | undefined;
   /** The entries from `#writtenCount` on. Allocated only while the index grows. */
@@ -141,6 +149,7 @@ export class IndexFile {
 
   /** Truncates the index to its first `count` entries. */
   truncateEntries(count: number): void {
+    this.rewrites += 1;
     this.#entryCount = Math.min(count, this.#entryCount);
     this.#writtenCount = Math.min(count, this.#writtenCount);
     this.#file?.truncate(this.#writtenCount * this.entryBytes);
@@ -148,6 +157,7 @@ export class IndexFile {
 
   /** Replaces all entries. The file is overwritten in place, so that a crash does not leave it empty. */
   replaceAll(entries: Buffer): void {
+    this.rewrites += 1;
     if (entries.length > 0) this.#opened().pwrite(entries, 0);
     this.#entryCount = this.#writtenCount = entries.length / this.entryBytes;
     this.#file?.truncate(entries.length);

@@ -2,12 +2,13 @@ import { crc32c, MalformedInput } from '@milena/bytes';
 import { invariant, LruCache, NO_TIMESTAMP, type Offset, type TimestampMs } from '@milena/model';
 import type { Disk, DiskFile, DiskQueue } from '@milena/platform';
 import type { BatchHeader } from '@milena/record-batch';
-import { scanHeaders, type ScannedBatch } from './batch-scan';
+import { scanHeaders, STEP_BYTES, type ScannedBatch } from './batch-scan';
 import type { CorruptRange } from '../integrity/corrupt-range';
 import type { BatchBoundary } from './batch-boundary';
 import type { LogConfig } from '../log-config';
-import type { IndexFile } from './index-file';
+import type { IndexFile, IndexPrefix } from './index-file';
 import { OffsetIndex, type IndexedBatch } from './offset-index';
+import { readStep, runReadSteps, type ReadSteps } from './read-steps';
 import { segmentFileName } from './segment-files';
 import { SegmentTail } from './segment-tail';
 import { TimeIndex, type TimeIndexEntry } from './time-index';
@@ -24,6 +25,22 @@ export interface RollParams {
   readonly bytes: number;
   readonly lastOffset: Offset;
   readonly maxTimestamp: TimestampMs;
+}
+
+/** The entries that the indexes of a segment retain in a truncation. */
+interface RetainedEntries {
+  readonly offsets: IndexPrefix<IndexedBatch | undefined>;
+  readonly times: IndexPrefix<TimeIndexEntry>;
+  readonly abortedCount: number;
+  /** How often the indexes had been rewritten when these entries were found. */
+  readonly rewrites: number;
+}
+
+/** What remains of a segment after a truncation at the batch boundary `position`. */
+export interface SegmentCut extends RetainedEntries {
+  readonly position: number;
+  /** The largest timestamp of the remaining batches. */
+  readonly newest: TimeIndexEntry;
 }
 
 /** Index interval used when the indexes of a segment in use are rebuilt: Kafka's default for `index.interval.bytes`. */
@@ -290,6 +307,11 @@ export class LogSegment {
     return NO_TIMESTAMP;
   }
 
+  /** Reads `firstTimestamp` now, so that `mustRoll` needs no read. */
+  loadFirstTimestamp(): void {
+    falseIfCorrupt(() => this.firstTimestamp >= 0);
+  }
+
   /**
    * Appends contiguous batches, described by `batches`, in one write. If it throws, the caller must call
    * `discardUnwritten`.
@@ -347,17 +369,17 @@ export class LogSegment {
    * lookup.
    */
   #positionBefore(at: Offset): number {
-    if (this.#lastFound === undefined || at < this.#lastFound.header.baseOffset) return this.#indexedPosition(at);
+    if (this.#lastFound === undefined || at < this.#lastFound.header.baseOffset) return this.indexedPosition(at);
     const { header, position } = this.#lastFound;
     const known = at < header.nextOffset ? position : position + header.sizeInBytes;
     // For any other offset, also consult the index: the cached batch's length may be corrupt, and only the index leads
     // past it.
-    return at === header.nextOffset ? known : Math.max(this.#indexedPosition(at), known);
+    return at === header.nextOffset ? known : Math.max(this.indexedPosition(at), known);
   }
 
   /** Iterates over the batch headers from the last indexed batch at or below `at` to the end of the segment. */
   headersFrom(at: Offset): Generator<ScannedBatch, void, undefined> {
-    return scanHeaders(this.#file, this.#indexedPosition(at), this.#size);
+    return scanHeaders(this.#file, this.indexedPosition(at), this.#size);
   }
 
   bytesOf({ header, position }: ScannedBatch): Buffer {
@@ -365,8 +387,11 @@ export class LogSegment {
     return bytes.subarray(0, this.#file.pread(bytes, position));
   }
 
-  /** A lookup in the tail touches neither index entries nor batches before it, which may be out of the page cache. */
-  #indexedPosition(at: Offset): number {
+  /**
+   * Returns the position of the last indexed batch at or below `at`. A lookup in the tail touches neither index entries nor
+   * batches before it, which may be out of the cache.
+   */
+  indexedPosition(at: Offset): number {
     const { start } = this.tail;
     const floor = start !== undefined && at >= start.offset ? start : undefined;
     return this.#verifiedPosition(() => this.offsetIndex.lookup(at, floor?.indexEntries)) ?? floor?.position ?? 0;
@@ -400,13 +425,13 @@ export class LogSegment {
     this.#lastIndexed = 0;
     this.offsetIndex.clear();
     this.timeIndex.clear();
-    this.#resetTimestamps();
+    this.#resetTimestamps(this.timeIndex.last);
   }
 
-  #resetTimestamps(): void {
+  #resetTimestamps(newest: TimeIndexEntry): void {
     this.#bytesSinceIndexEntry = 0;
-    this.#maxTimestamp = this.timeIndex.last.timestamp;
-    this.#offsetOfMaxTimestamp = this.timeIndex.last.offset;
+    this.#maxTimestamp = newest.timestamp;
+    this.#offsetOfMaxTimestamp = newest.offset;
     if (this.#size === 0) this.#rollTimestamp = undefined;
   }
 
@@ -415,6 +440,62 @@ export class LogSegment {
    * the first offset removed.
    */
   truncate(position: number, end: Offset): void {
+    this.applyCut(runReadSteps(this.planCut(position, end)));
+  }
+
+  /** Reads what `truncate` needs. */
+  *planCut(position: number, end: Offset): ReadSteps<SegmentCut> {
+    const { entries, from } = yield* readStep(() => {
+      const found = this.#entriesBefore(position, end);
+      // The verification of an entry may have rebuilt the indexes.
+      return this.fits(found.entries) ? found : this.#entriesBefore(position, end);
+    });
+    // The remaining batches may have a larger timestamp than the last time index entry.
+    let scanned = { newest: entries.times.last, upTo: from };
+    while (scanned.upTo < position) {
+      const before = scanned;
+      scanned = yield* readStep(() => this.#scanTimestamps(before, position));
+    }
+    return { ...entries, position, newest: scanned.newest };
+  }
+
+  /** Finds the index entries that a truncation retains, and the position of the first batch that they may not cover. */
+  #entriesBefore(position: number, end: Offset): { readonly entries: RetainedEntries; readonly from: number } {
+    const entries = {
+      rewrites: this.#indexRewrites,
+      offsets: this.offsetIndex.prefixBefore(position),
+      times: this.timeIndex.prefixBelow(end),
+      abortedCount: this.transactionIndex.countBelow(end),
+    };
+    const { last } = entries.times;
+    if (this.#isValidTimeEntry(last)) return { entries, from: position === 0 ? 0 : this.indexedPosition(last.offset) };
+    const times = { count: 0, last: { timestamp: NO_TIMESTAMP, offset: this.baseOffset } };
+    return { entries: { ...entries, offsets: { count: 0, last: undefined }, times }, from: 0 };
+  }
+
+  /** Continues the search for the largest timestamp before position `end` by one step. */
+  #scanTimestamps({ newest, upTo: from }: { newest: TimeIndexEntry; upTo: number }, end: number) {
+    const scanned = { newest, upTo: from };
+    for (const { header } of scanHeaders(this.#file, from, end)) {
+      const timestamp = newestRecordIn(header);
+      if (timestamp > scanned.newest.timestamp) scanned.newest = { timestamp, offset: header.lastOffset };
+      scanned.upTo += header.sizeInBytes;
+      if (scanned.upTo - from >= STEP_BYTES) break;
+    }
+    return scanned;
+  }
+
+  get #indexRewrites(): number {
+    return this.#indexFiles().reduce((sum, { rewrites }) => sum + rewrites, 0);
+  }
+
+  /** Whether the indexes still begin with the entries that `planCut` has found. */
+  fits({ rewrites }: Pick<SegmentCut, 'rewrites'>): boolean {
+    return rewrites === this.#indexRewrites;
+  }
+
+  /** Truncates the segment without a read. */
+  applyCut({ position, offsets, times, abortedCount, newest }: SegmentCut): void {
     this.#lastFound = undefined;
     this.#lastIndexed = 0;
     this.tail.truncate(position);
@@ -426,18 +507,10 @@ export class LogSegment {
     this.corruptRanges = this.corruptRanges.filter((range) => range.position + range.bytes <= position);
     this.#file.truncate(position);
     this.#size = position;
-    this.offsetIndex.truncateToPosition(position);
-    this.timeIndex.truncateToOffset(end);
-    this.transactionIndex.truncateToOffset(end);
-    if (!this.#isValidTimeEntry(this.timeIndex.last)) this.resetIndexes();
-    this.#resetTimestamps();
-    // The remaining batches may have a larger timestamp than the last time index entry.
-    for (const { header } of this.headersFrom(this.timeIndex.last.offset)) {
-      const newest = newestRecordIn(header);
-      if (newest <= this.#maxTimestamp) continue;
-      this.#maxTimestamp = newest;
-      this.#offsetOfMaxTimestamp = header.lastOffset;
-    }
+    this.offsetIndex.truncate(offsets);
+    this.timeIndex.truncate(times);
+    this.transactionIndex.file.truncateEntries(abortedCount);
+    this.#resetTimestamps(newest);
   }
 
   /**

@@ -2,7 +2,7 @@ import { addOffset, type Offset } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import type { BatchHeader } from '@milena/record-batch';
 import type { BatchBoundary } from './batch-boundary';
-import { BUFFERED_ENTRIES, IndexFile } from './index-file';
+import { BUFFERED_ENTRIES, IndexFile, type IndexPrefix } from './index-file';
 
 const ENTRY_BYTES = 8;
 
@@ -28,10 +28,6 @@ export class OffsetIndex {
     private readonly baseOffset: Offset,
   ) {
     this.file = new IndexFile(disk, path, ENTRY_BYTES, BUFFERED_ENTRIES);
-    this.#loadLast();
-  }
-
-  #loadLast(): void {
     const { entryCount } = this.file;
     const entry = entryCount === 0 ? undefined : this.file.read(entryCount - 1);
     this.#lastRelative = entry?.readInt32BE(0) ?? 0;
@@ -115,14 +111,20 @@ export class OffsetIndex {
   }
 
   clear(): void {
-    this.file.truncateEntries(0);
-    this.#loadLast();
+    this.truncate({ count: 0, last: undefined });
   }
 
-  /** Drops the entries of batches that begin at or after `position`. */
-  truncateToPosition(position: number): void {
-    this.file.truncateEntries(this.file.lastWhere((entry) => entry.readInt32BE(4) < position) + 1);
-    this.#loadLast();
+  /** Finds the entries of the batches that begin before `position`. */
+  prefixBefore(position: number): IndexPrefix<IndexedBatch | undefined> {
+    const index = this.file.lastWhere((entry) => entry.readInt32BE(4) < position);
+    return { count: index + 1, last: this.#batchAt(index) };
+  }
+
+  /** Drops the entries after a prefix, without a read. */
+  truncate({ count, last }: IndexPrefix<IndexedBatch | undefined>): void {
+    this.file.truncateEntries(count);
+    this.#lastRelative = last === undefined ? 0 : last.lastOffset - this.baseOffset;
+    this.#lastPosition = last?.position ?? 0;
   }
 
   /** The offset of the last entry, or the base offset if the index is empty. */

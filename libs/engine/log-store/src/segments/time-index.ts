@@ -1,6 +1,6 @@
 import { addOffset, NO_TIMESTAMP, type Offset, type TimestampMs } from '@milena/model';
 import type { Disk } from '@milena/platform';
-import { BUFFERED_ENTRIES, IndexFile } from './index-file';
+import { BUFFERED_ENTRIES, IndexFile, type IndexPrefix } from './index-file';
 
 const ENTRY_BYTES = 12;
 
@@ -89,10 +89,16 @@ export class TimeIndex {
     this.#last = this.#entryAt(-1);
   }
 
-  /** Drops the entries at or after `end`. */
-  truncateToOffset(end: Offset): void {
+  /** Finds the entries below offset `end`. */
+  prefixBelow(end: Offset): IndexPrefix<TimeIndexEntry> {
     const relative = end - this.baseOffset;
-    this.file.truncateEntries(this.file.lastWhere((entry) => entry.readInt32BE(8) < relative) + 1);
-    this.#last = this.#entryAt(this.file.entryCount - 1);
+    const index = this.file.lastWhere((entry) => entry.readInt32BE(8) < relative);
+    return { count: index + 1, last: this.#entryAt(index) };
+  }
+
+  /** Drops the entries after a prefix, without a read. */
+  truncate({ count, last }: IndexPrefix<TimeIndexEntry>): void {
+    this.file.truncateEntries(count);
+    this.#last = last;
   }
 }

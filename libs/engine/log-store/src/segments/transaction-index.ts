@@ -106,7 +106,7 @@ export class TransactionIndex {
   /** The aborted transactions with records at or after `from` and before `upTo`. */
   find(from: Offset, upTo: Offset): FoundAborted {
     const transactions: AbortedTransaction[] = [];
-    const first = this.#firstEndedFrom(from);
+    const first = this.countBelow(from);
     for (let index = first; index < this.file.entryCount; index += 1) {
       const entry = entryIn(this.file.read(index));
       if (entry.firstOffset < upTo) transactions.push(entry);
@@ -141,13 +141,8 @@ export class TransactionIndex {
     this.file.truncateEntries(0);
   }
 
-  /** Removes the transactions whose abort markers are at or after offset `end`. */
-  truncateToOffset(end: Offset): void {
-    this.file.truncateEntries(this.#firstEndedFrom(end));
-  }
-
-  /** Returns the index of the first entry whose abort marker is at or after offset `at`. */
-  #firstEndedFrom(at: Offset): number {
+  /** Counts the entries whose abort marker is below offset `at`. */
+  countBelow(at: Offset): number {
     if (at > this.#lastOffsetMax) return this.file.entryCount;
     return this.file.lastWhere((entry) => entryIn(entry).lastOffset < at) + 1;
   }

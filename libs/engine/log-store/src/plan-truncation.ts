@@ -1,0 +1,107 @@
+import { MalformedInput } from '@milena/bytes';
+import { maxOffset, minOffset, type Offset } from '@milena/model';
+import { ProducerState } from '@milena/replication';
+import type { PlannedChange } from './disk-reads/prepared-change';
+import type { LogState } from './log-state';
+import { replayProducers } from './rebuild-producers';
+import { scanHeaders, type ScannedBatch } from './segments/batch-scan';
+import type { LogSegment, SegmentCut } from './segments/log-segment';
+import { readStep, type ReadSteps } from './segments/read-steps';
+
+/** What a truncation will do. Applying it needs no read. */
+export type TruncationPlan =
+  /** The log ends at or below `to`. */
+  | { readonly kind: 'nothing'; readonly to: Offset }
+  /** `to` is below the first segment. */
+  | { readonly kind: 'everything'; readonly to: Offset }
+  | {
+      readonly kind: 'end';
+      readonly to: Offset;
+      /** The new log end offset. */
+      readonly end: Offset;
+      readonly writtenEndOffset: Offset;
+      /** The segment that becomes the active one. */
+      readonly segment: LogSegment;
+      /** Undefined if `segment` retains all its batches. */
+      readonly cut: SegmentCut | undefined;
+      /** The producer state at `end`; undefined if the log has never had any. */
+      readonly producers: ProducerState | undefined;
+    };
+
+/** The plan for `PartitionLog.truncateTo`. Its steps throw DiskError or MalformedInput. */
+export const TRUNCATION: PlannedChange<Offset, TruncationPlan> = {
+  plan: planTruncation,
+  isCurrent: (plan) => plan.kind !== 'end' || plan.cut === undefined || plan.segment.fits(plan.cut),
+};
+
+function* planTruncation(log: LogState, wanted: Offset): ReadSteps<TruncationPlan> {
+  if (wanted >= log.logEndOffset) return { kind: 'nothing', to: wanted };
+  const to = log.mirrorMarker.firstLocalEpoch === undefined ? wanted : yield* endOfBatchesBelow(log, wanted);
+  const [segment, next] = log.segments.from(to);
+  if (segment === undefined || to < segment.baseOffset) return { kind: 'everything', to };
+  const first = yield* readStep(() => firstBatchToTruncate(segment, to, next?.baseOffset ?? log.logEndOffset));
+  // Batches cannot be split, so truncating inside a batch removes all of it.
+  const end = first === undefined ? to : minOffset(to, first.header.baseOffset);
+  const position = first?.position ?? segment.size;
+  const writtenEndOffset = (yield* readStep(() => endOfBatchAt(segment, position))) ?? segment.baseOffset;
+  // The next append must not wait for the disk either, to learn whether the segment is old enough to roll.
+  if (first === undefined) yield* readStep(() => segment.loadFirstTimestamp());
+  const producers = yield* producersBefore(log, { segment, position, offset: end });
+  const cut = first === undefined ? undefined : yield* segment.planCut(position, end);
+  return { kind: 'end', to, end, writtenEndOffset, segment, cut, producers };
+}
+
+function* producersBefore(
+  log: LogState,
+  upTo: { readonly segment: LogSegment; readonly position: number; readonly offset: Offset },
+): ReadSteps<ProducerState | undefined> {
+  const { snapshots, segments, mirrorMarker } = log;
+  // A marker that is mirrored, or whose producer has expired, leaves no producer state. Without it, its transaction is open again.
+  const { size, mayHaveDropped } = log.producers;
+  if (size === 0 && !mayHaveDropped && mirrorMarker.firstLocalEpoch === undefined) return undefined;
+  const producers = new ProducerState(mirrorMarker);
+  const localStart = maxOffset(minOffset(log.logStartOffset, upTo.offset), segments.first.baseOffset);
+  yield* replayProducers({ producers, snapshots, segments, localStart, upTo });
+  return producers;
+}
+
+/**
+ * Returns the end of the last batch below `to`, or the log start offset if that is between them. The log of a mirror must
+ * not end inside an offset gap: no batch would take its followers there, and its last epoch may end earlier at the source.
+ */
+function* endOfBatchesBelow({ segments, logStartOffset }: LogState, to: Offset): ReadSteps<Offset> {
+  const start = minOffset(logStartOffset, to);
+  for (const segment of segments.all.filter(({ baseOffset }) => baseOffset < to).reverse()) {
+    const end = yield* readStep(() => endOfBatchAt(segment, segment.find(to)?.position ?? segment.size));
+    if (end !== undefined) return maxOffset(start, end);
+  }
+  return start;
+}
+
+/** Returns the offset after the batch that ends at the file position `position`, or undefined for position 0. */
+function endOfBatchAt(segment: LogSegment, position: number): Offset | undefined {
+  if (position === 0) return undefined;
+  return [...scanHeaders(segment.file, segment.batchStartBefore(position - 1), position)].at(-1)?.header.nextOffset;
+}
+
+/**
+ * Finds the first batch to truncate, or undefined if there is none. Throws MalformedInput if offsets do not increase:
+ * the CRC does not cover them, and a corrupt one could cause batches below `to` to be truncated too. Compaction leaves
+ * offset gaps between batches, so the batch after the truncation point is checked as well.
+ */
+function firstBatchToTruncate(segment: LogSegment, to: Offset, end: Offset): ScannedBatch | undefined {
+  let found: ScannedBatch | undefined;
+  let next: Offset | undefined;
+  for (const batch of segment.headersFrom(to)) {
+    const { baseOffset, lastOffset, nextOffset } = batch.header;
+    if (next !== undefined && baseOffset < next) {
+      throw new MalformedInput(`batch starts at offset ${baseOffset}, expected ${next} or higher`);
+    }
+    if (found !== undefined) return found;
+    if (lastOffset >= to) found = batch;
+    next = nextOffset;
+  }
+  if (next !== undefined && next > end)
+    throw new MalformedInput(`last batch ends at offset ${next}, beyond the segment end offset ${end}`);
+  return found;
+}
