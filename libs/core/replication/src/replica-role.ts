@@ -44,7 +44,7 @@ export interface ReplicaState {
   readonly partition: PartitionState;
   /** Undefined unless the partition is or was a mirror. */
   readonly mirror: MirrorPartition | undefined;
-  /** Whether a full disk has interrupted the last change of the partition, which the owner must then send again. */
+  /** Whether a full disk or a wait for reads has interrupted the last change of the partition, which the owner must then send again. */
   readonly isInterrupted: boolean;
   /** What follows the disk operation in progress; undefined if there is none. */
   readonly pending: { readonly onSuccess: Step; readonly onFailure: Step } | undefined;
@@ -236,7 +236,7 @@ function announceLeader(state: ReplicaState): ReplicaTransition {
 /** The replica does not lead until the change is sent again. An election then starts over, at step 1. */
 const interrupt: Step = (state, facts) => follow({ ...state, isInterrupted: true }, facts);
 
-/** Requests a disk operation. `onFailure` follows if the disk is full. */
+/** Requests a disk operation. `onFailure` follows if the disk is full, or if the operation must first read from it. */
 function onDisk(
   state: ReplicaState,
   operation: DiskOperation,

@@ -495,8 +495,9 @@ export class BrokerServer {
    * (KAFKA-16463). The log stays until the registration, in case the broker was started in this mode by mistake.
    */
   #removeMetadataLog(): void {
-    const { platform, stateDir } = this.options;
-    removeMetadataLog(platform.disk, stateDir).then(
+    const { platform, stateDir, logDirectories } = this.options;
+    const { disk } = logDirectories.find(({ logs }) => logs.path === stateDir)?.logs.options ?? platform;
+    removeMetadataLog(disk, stateDir).then(
       (wasThere) => {
         if (wasThere) platform.logger.info('removed the metadata log left from KRaft mode', { path: stateDir });
       },

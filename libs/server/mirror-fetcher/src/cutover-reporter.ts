@@ -1,6 +1,6 @@
 import type { MetadataImage, MirrorTopic } from '@milena/metadata';
 import { addOffset, minOffset, NO_OFFSET, type Offset, type Uuid } from '@milena/model';
-import { BackgroundTask, DiskError, type TaskPlatform } from '@milena/platform';
+import { BackgroundTask, type TaskPlatform } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import type { MirrorReporter } from './mirror-reporter';
 import { mirroredEnd } from './mirrored-end';
@@ -21,6 +21,8 @@ export class CutoverReporter {
   /** The topics that may have a partition with an estimate, which this broker may come to lead. */
   readonly #topicIds = new Set<Uuid>();
   readonly #task: BackgroundTask;
+  /** The partitions whose transaction index is being read. A stalled disk must not pile up reads. */
+  readonly #reading = new Set<Partition>();
   #image: MetadataImage | undefined;
 
   constructor(private readonly options: CutoverReporterOptions) {
@@ -52,33 +54,37 @@ export class CutoverReporter {
       if (cutover?.mirrorStableOffset !== NO_OFFSET) continue;
       hasEstimate = true;
       const partition = this.options.partition(topicId, index);
-      const offsets = partition && cutoverOffsets(partition, topic);
-      if (partition === undefined || offsets === undefined) continue;
-      const leader = { topicId, topicPartition: partition.topicPartition, leaderEpoch: partition.leader.leaderEpoch };
-      void this.options.reporter.report(leader, { kind: 'cutover', ...offsets }).then(() => undefined);
+      if (partition !== undefined && !this.#reading.has(partition)) void this.#reportPartition(partition, topic);
     }
     return hasEstimate;
+  }
+
+  async #reportPartition(partition: Partition, topic: MirrorTopic): Promise<void> {
+    const { topicId, topicPartition, leader } = partition;
+    this.#reading.add(partition);
+    const offsets = await cutoverOffsets(partition, topic);
+    this.#reading.delete(partition);
+    if (offsets === undefined || this.#task.isClosed) return;
+    const { leaderEpoch } = leader;
+    await this.options.reporter.report({ topicId, topicPartition, leaderEpoch }, { kind: 'cutover', ...offsets });
   }
 }
 
 /** Undefined until the leader has committed all mirrored records. Until then, the next leader may have fewer. */
-function cutoverOffsets(
+async function cutoverOffsets(
   partition: Partition,
   topic: MirrorTopic,
-): { stableOffset: Offset; endOffset: Offset } | undefined {
+): Promise<{ stableOffset: Offset; endOffset: Offset } | undefined> {
   const { log, leaderState, highWatermark } = partition;
   if (leaderState === undefined || log.unusable !== undefined) return undefined;
   const endOffset = mirroredEnd(log, topic);
   if (highWatermark < endOffset) return undefined;
-  try {
-    const aborted = endOffset < log.logEndOffset ? log.abortedTransactions(endOffset, addOffset(endOffset, 1)) : [];
-    const firstOffsets = [
-      ...aborted.map(({ firstOffset }) => firstOffset),
-      ...log.mirroredTransactions().map(({ currentTxnFirstOffset }) => currentTxnFirstOffset),
-    ];
-    return { stableOffset: firstOffsets.reduce((lowest, each) => minOffset(lowest, each), endOffset), endOffset };
-  } catch (error) {
-    if (error instanceof DiskError) return undefined;
-    throw error;
+  // Before the read, which may miss a transaction that is aborted while it runs.
+  const firstOffsets = log.mirroredTransactions().map(({ currentTxnFirstOffset }) => currentTxnFirstOffset);
+  if (endOffset < log.logEndOffset) {
+    const aborted = await log.abortedTransactionsAsync(endOffset, addOffset(endOffset, 1));
+    if (!aborted.ok) return undefined;
+    firstOffsets.push(...aborted.value.map(({ firstOffset }) => firstOffset));
   }
+  return { stableOffset: firstOffsets.reduce((lowest, each) => minOffset(lowest, each), endOffset), endOffset };
 }

@@ -142,18 +142,33 @@ export class PartitionAssignment {
 
   /** Repeats the changes that a full disk has interrupted. */
   #resumeInterrupted(): void {
-    const { hosted, fetchers, together } = this.options;
+    const needsSpace = (partition: Partition): boolean =>
+      partition.isInterrupted && partition.preparation === undefined;
+    const interrupted = [...this.options.hosted.all()].filter(needsSpace);
+    this.#resume(interrupted.filter(({ directory }) => !directory.diskSpace.isFull));
+    if (interrupted.some(needsSpace)) this.#retry.fail('the disk is full');
+  }
+
+  #resume(partitions: readonly Partition[]): void {
+    const { fetchers, together } = this.options;
     const image = this.#image;
-    const interrupted = [...hosted.all()].filter((each) => each.isInterrupted);
-    const resumed = interrupted.filter(({ directory }) => !directory.diskSpace.isFull);
     together(() => {
-      for (const partition of resumed) {
+      for (const partition of partitions) {
         const state = image.partition(partition.topicId, partition.topicPartition.partition);
         if (state !== undefined) this.#applyState(partition, state, image);
       }
-      fetchers.update(resumed, image);
+      fetchers.update(partitions, image);
     });
-    if (interrupted.some((each) => each.isInterrupted)) this.#retry.fail('the disk is full');
+  }
+
+  #resumeLater(partition: Partition): void {
+    const { preparation } = partition;
+    if (preparation === undefined) return this.#retry.trigger(RETRY_BACKOFF.initialMs);
+    void preparation.then(() => {
+      // A partition that was closed is no longer interrupted.
+      if (partition.isInterrupted && partition.preparation === preparation && !this.#retry.isClosed)
+        this.#resume([partition]);
+    });
   }
 
   /** Changes and closes the hosted replicas. Returns the replicas that this broker does not host yet. */
@@ -224,7 +239,7 @@ export class PartitionAssignment {
     // A log that was tiered must also learn that it no longer is.
     if (remoteLog !== partition.tiering.committed || partition.log.isTiered) partition.applyRemoteLog(remoteLog, state);
     partition.applyState(state, image.mirrorPartition(partition.topicId, partition.topicPartition.partition));
-    if (partition.isInterrupted) this.#retry.trigger(RETRY_BACKOFF.initialMs);
+    if (partition.isInterrupted) this.#resumeLater(partition);
     if (assignedDirectory(state, nodeId) !== partition.directory.id) places?.enqueue(partition);
     if (before.leaderEpoch !== state.leaderEpoch) this.#leaderChanges.push(partition);
   }

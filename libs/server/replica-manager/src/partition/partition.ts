@@ -53,6 +53,7 @@ export class Partition {
   readonly #replica: LocalReplica;
   /** The event whose effects are being executed, and the events that those effects have caused. */
   readonly #queue: ReplicaEvent[] = [];
+  #preparation: Promise<void> | undefined;
 
   constructor(options: PartitionOptions) {
     this.topicPartition = options.topicPartition;
@@ -127,9 +128,14 @@ export class Partition {
     return this.#replica.role;
   }
 
-  /** Whether a full disk has interrupted the last `applyState`, which must be repeated when there is free space. */
+  /** Whether the last `applyState` must be repeated: after `preparation`, or else when its full disk has free space. */
   get isInterrupted(): boolean {
     return this.#replica.state.isInterrupted;
+  }
+
+  /** The reads for which the last `applyState` was interrupted, because they would have blocked the event loop. */
+  get preparation(): Promise<void> | undefined {
+    return this.#preparation;
   }
 
   /** The leader state, or undefined if this broker is not the leader. */
@@ -197,6 +203,7 @@ export class Partition {
    * `mirror` is the partition's mirror state, if it has one.
    */
   applyState(partition: PartitionState, mirror: MirrorPartition | undefined): void {
+    this.#preparation = undefined;
     this.#handle({ kind: 'partition-changed', partition, mirror });
   }
 
@@ -323,8 +330,20 @@ export class Partition {
       case 'fail-directory':
         return events.onFailed(effect.error);
       case 'run':
-        return this.#handle({ kind: 'operation-ended', isOk: this.#run(effect.operation).ok });
+        return this.#handle({
+          kind: 'operation-ended',
+          isOk: this.#prepare(effect.operation) && this.#run(effect.operation).ok,
+        });
     }
+  }
+
+  /** Returns false if the operation must first read from the disk, and starts those reads. */
+  #prepare(operation: DiskOperation): boolean {
+    if (operation.kind === 'truncate') this.#preparation = this.log.prepareTruncation(operation.offset);
+    else if (operation.kind === 'mark-mirrored')
+      this.#preparation = this.log.prepareMirroring(operation.firstLocalEpoch);
+    else return true;
+    return this.#preparation === undefined;
   }
 
   #run(operation: DiskOperation): Result<unknown> {

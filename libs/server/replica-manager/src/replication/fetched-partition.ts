@@ -1,4 +1,4 @@
-import { exponentialBackoffMs, offset, type Result } from '@milena/model';
+import { exponentialBackoffMs, offset, success, type Offset, type Result } from '@milena/model';
 import type { Logger } from '@milena/platform';
 import {
   outOfRangeAction,
@@ -27,6 +27,8 @@ export interface FetchedPartitionOptions {
   readonly logger: Logger;
   /** Creates the follower throttle of a partition. */
   readonly throttleOf: (partition: Partition) => ReplicaThrottle;
+  /** Called when a partition that has waited for the reads of a truncation can be fetched again. */
+  readonly onTruncationPrepared: () => void;
 }
 
 /** When a follower fetches a partition next: at once (`again`), after a backoff (`later`), or `never`. */
@@ -39,6 +41,7 @@ export class FetchedPartition {
   #sentPosition = { since: Infinity, fetchOffset: -1, lastFetchedEpoch: -1 };
   #failures = 0;
   #hasWarned = false;
+  #isPreparingTruncation = false;
   #leaderHighWatermark = -1;
   #backoffEndMs = Number.NEGATIVE_INFINITY;
   #readyAtMs = Number.NEGATIVE_INFINITY;
@@ -65,7 +68,7 @@ export class FetchedPartition {
   /** Builds this partition's entry for request number `request`; undefined while it backs off, is throttled or waits for its disk. */
   buildRequest(request: number, nowMs: number): ReplicaFetchPartition | undefined {
     // The fetch offset is an acknowledgement.
-    if (this.partition.asFollower.acknowledgeable() !== undefined) {
+    if (this.partition.asFollower.acknowledgeable() !== undefined || this.#isPreparingTruncation) {
       this.#readyAtMs = Infinity;
       return undefined;
     }
@@ -159,7 +162,9 @@ export class FetchedPartition {
   #truncate(divergingEpoch: EpochEnd): Result<unknown> {
     const { partition } = this;
     const before = { end: partition.log.logEndOffset, epoch: partition.log.latestEpoch };
-    const truncated = partition.asFollower.truncateTo(truncationOffset(partition.log, divergingEpoch));
+    const to = truncationOffset(partition.log, divergingEpoch);
+    if (this.#waitsForTruncation(to)) return success(undefined);
+    const truncated = partition.asFollower.truncateTo(to);
     const { logEndOffset, latestEpoch } = partition.log;
     if (!truncated.ok || logEndOffset < before.end || latestEpoch < before.epoch) return truncated;
     return {
@@ -169,6 +174,21 @@ export class FetchedPartition {
         message: 'The leader reported a diverging epoch, but there is nothing to truncate.',
       },
     };
+  }
+
+  /**
+   * Whether a truncation must first read from the disk. The response is then dropped, and the partition is fetched again
+   * after those reads, so that only a current leader's response ever truncates the log.
+   */
+  #waitsForTruncation(to: Offset): boolean {
+    const prepared = this.partition.log.prepareTruncation(to);
+    if (prepared === undefined) return false;
+    this.#isPreparingTruncation = true;
+    void prepared.then(() => {
+      this.#isPreparingTruncation = false;
+      this.options.onTruncationPrepared();
+    });
+    return true;
   }
 
   #outOfRange({ logStartOffset, logEndOffset }: ReplicaFetchResult): Result<unknown> {
@@ -182,6 +202,7 @@ export class FetchedPartition {
     const action = outOfRangeAction(this.partition.log, leader);
     switch (action.kind) {
       case 'truncate-to':
+        if (this.#waitsForTruncation(action.offset)) return success(undefined);
         return this.partition.asFollower.truncateTo(action.offset);
       case 'restart-at':
         return this.partition.asFollower.restartAt(action.offset);

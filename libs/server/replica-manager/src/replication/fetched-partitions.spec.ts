@@ -9,19 +9,29 @@ import { replicaResult } from './read-for-follower';
 
 const throttleOf = () =>
   new ReplicaThrottle({ quota: () => undefined, throttledBytes: noMeter.counter('', ''), onReady() {} });
+const onTruncationPrepared = () => undefined;
 const RECORD = { records: Buffer.alloc(1) };
 
 /** A minimal fake partition for a follower. Each byte counts as one record. */
 function followerOf(partition: number): Partition {
   const log = { logStartOffset: 0, logEndOffset: 0, latestEpoch: 0 };
-  const asFollower = { append: ({ length }: Buffer) => success((log.logEndOffset += length)) };
+  const asFollower = {
+    acknowledgeable: () => undefined,
+    append: ({ length }: Buffer) => success((log.logEndOffset += length)),
+  };
   const standing = { role: 'follower', leader: { leaderEpoch: 0 }, tiering: { delaysFetch: () => false } };
   return { topicId: 't', topicPartition: { partition }, log, asFollower, ...standing } as unknown as Partition;
 }
 
 /** Sets up three partitions, all listed in request 1. */
 function following() {
-  const fetched = new FetchedPartitions({ maxBytes: 9, backoffMaxMs: 99, logger: silentLogger, throttleOf });
+  const fetched = new FetchedPartitions({
+    maxBytes: 9,
+    backoffMaxMs: 99,
+    logger: silentLogger,
+    throttleOf,
+    onTruncationPrepared,
+  });
   const partitions = [0, 1, 2].map(followerOf);
   for (const partition of partitions) fetched.add(partition);
   const send = (request: number, nowMs = 0): string => {
@@ -54,9 +64,11 @@ test("a follower's lag is the distance to the leader's high watermark, and survi
 
 test.each([0, 8])('a follower that keeps failing to append logs once, after %i rejected fetches', (rejected) => {
   const logger = createRecordingLogger();
-  const fetched = new FetchedPartitions({ maxBytes: 9, backoffMaxMs: 99, logger, throttleOf });
+  const fetched = new FetchedPartitions({ maxBytes: 9, backoffMaxMs: 99, logger, throttleOf, onTruncationPrepared });
   fetched.add(
-    Object.assign(followerOf(0), { asFollower: { append: () => failure('OFFSET_OUT_OF_RANGE', 'an overlap') } }),
+    Object.assign(followerOf(0), {
+      asFollower: { acknowledgeable: () => undefined, append: () => failure('OFFSET_OUT_OF_RANGE', 'an overlap') },
+    }),
   );
   for (let request = 1; request <= 20; request += 1) {
     fetched.nextRequest(request, 100 * request);

@@ -91,6 +91,7 @@ export class ReplicaFetcher {
       ...options.limits,
       logger: options.logger,
       throttleOf: (partition) => options.throttles.forReplica(partition, options.nodeId, () => this.#unthrottled()),
+      onTruncationPrepared: () => this.#unthrottled(),
     });
     this.#spans = options.tracer.isOn ? new FollowerFetchSpans(options, this.partitions) : undefined;
     this.#responseTimer = new DeadlineTimer({
@@ -117,7 +118,7 @@ export class ReplicaFetcher {
     this.#channel.close();
   }
 
-  /** Fetches a partition that a throttle delayed. After a failure, the fetch that ends the backoff includes it. */
+  /** Fetches a partition that a throttle or a truncation delayed. After a failure, the fetch that ends the backoff includes it. */
   #unthrottled(): void {
     if (!this.#isClosed && this.#failures === 0) this.#pauseFor(0, 1);
   }
