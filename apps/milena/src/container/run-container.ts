@@ -5,7 +5,7 @@ import { identifyBroker } from '@milena/broker-process';
 import { CommandFailure } from '@milena/cli-runtime';
 import { propertiesText } from '@milena/config';
 import { endpointText } from '@milena/model';
-import { sizeThreadPoolForBroker } from '@milena/platform-node';
+import { sizeThreadPool } from '@milena/platform-node';
 import { runConfiguredService, type ServiceParts } from '@milena/service-process';
 import type { Service } from '@milena/telemetry';
 import { createNodeService } from '../commands/server/node-service';
@@ -26,7 +26,7 @@ export async function runContainer(variables: NodeJS.ProcessEnv): Promise<void> 
   const hasSeed = seed.topics.length + seed.schemas.length > 0;
   writeContainerState(variables, hasSeed ? 'seeding' : 'starting');
   // Formatting already starts the pool.
-  sizeThreadPoolForBroker();
+  sizeThreadPool({ logDirectories: config.dataDirs.length, metadataLogs: 1 });
   await formatContainer(prepared, variables);
   const create = (parts: ServiceParts): Service => {
     const node = createNodeService(parts);

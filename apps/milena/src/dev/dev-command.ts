@@ -5,7 +5,7 @@ import { clientSecurity } from '@milena/cli-runtime/kafka';
 import { isReachableHost, withoutForeignVariables } from '@milena/config';
 import { parseEndpoint } from '@milena/model';
 import { silentLogger } from '@milena/platform';
-import { sizeThreadPoolForBroker } from '@milena/platform-node';
+import { sizeThreadPool } from '@milena/platform-node';
 import type { Seed } from '@milena/seed';
 import { runService } from '@milena/telemetry';
 import { awaitReady } from './await-ready';
@@ -39,7 +39,8 @@ export function runDev(given: DevOptions, seed: Seed, shell: NodeJS.ProcessEnv):
   const environment = withoutForeignVariables({ ...seed.env, ...shell });
   const began = performance.now();
   // Formatting the nodes already starts the pool.
-  if (runsInOneProcess(options)) sizeThreadPoolForBroker();
+  const metadataLogs = DEV_KINDS.reduce((sum, { group }) => sum + options[group], 0);
+  if (runsInOneProcess(options)) sizeThreadPool({ logDirectories: options.brokers, metadataLogs });
   const aborted = new AbortController();
   const limits = { withinMs: READY_WITHIN_MS, signal: aborted.signal };
   let cluster: DevCluster | undefined;

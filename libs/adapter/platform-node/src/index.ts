@@ -5,4 +5,4 @@ export { openFilesLimit } from './open-files-limit';
 export { portProblem, reservePort, reservePorts } from './reserve-port';
 export { deriveScramKeys, scramHashes } from './scram-keys';
 export { createSecretCipher } from './secret-cipher';
-export { sizeThreadPoolForBroker } from './size-thread-pool';
+export { sizeThreadPool } from './size-thread-pool';

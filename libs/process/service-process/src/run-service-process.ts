@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { loadConfig, serviceArguments, type NodeConfig } from '@milena/config';
 import { MILENA_VERSION, NO_NODE, SERVICES, type ProcessRole } from '@milena/model';
 import type { Logger } from '@milena/platform';
-import { brokerModuleProblems, sizeThreadPoolForBroker } from '@milena/platform-node';
+import { brokerModuleProblems, sizeThreadPool } from '@milena/platform-node';
 import {
   createLogger,
   createServiceTelemetry,
@@ -62,7 +62,7 @@ export type ServeSupervisor = (node: MonitoredNode) => Pick<Service, 'start' | '
  */
 export function runConfiguredService(options: ConfiguredService, serveSupervisor: ServeSupervisor | undefined): void {
   const { service, config, pretty, environment, identify } = options;
-  if (config.roles.broker) sizeThreadPoolForBroker();
+  sizeThreadPool({ logDirectories: config.roles.broker ? config.dataDirs.length : 0, metadataLogs: 1 });
   const problems = config.roles.broker ? brokerModuleProblems() : [];
   if (problems.length > 0) return end(service, problems, 1);
   if (config.nodeId !== NO_NODE || identify === undefined) return runIdentified(options, serveSupervisor);
