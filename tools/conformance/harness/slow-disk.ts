@@ -1,6 +1,4 @@
 // Limits how fast processes read from the disk of the temporary directory, with a blkio cgroup (v1). Needs root.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import {
   existsSync,
   mkdtempSync,
@@ -13,7 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { capture, run, until } from './process.ts';
+import { capture, run } from './process.ts';
 
 const hierarchy = '/sys/fs/cgroup/blkio';
 const limitFile = 'blkio.throttle.read_bps_device';
@@ -74,20 +72,3 @@ export function cacheCode(pid: number) {
 /** Returns the bytes that a process has read from disks, not from the page cache. */
 export const bytesReadFromDisk = (pid: number) =>
   Number(capture(/^read_bytes: (\d+)/m, readFileSync(`/proc/${pid}/io`, 'utf8')));
-
-/** Records with strace which files the main thread of a process reads. `stop` returns their paths. */
-export async function traceMainThreadReads(pid: number) {
-  const args = ['-p', `${pid}`, '-y', '-s', '0', '-e', 'trace=read,readv,pread64,preadv,preadv2'];
-  const strace = spawn('strace', args, { stdio: ['ignore', 'ignore', 'pipe'] });
-  const closed = once(strace, 'close');
-  let output = '';
-  strace.stderr.setEncoding('utf8').on('data', (text) => (output += text));
-  await until('strace to attach', 10_000, () => output.includes('attached'));
-  return {
-    async stop() {
-      strace.kill();
-      await closed;
-      return new Set(Array.from(output.matchAll(/^\w+\(\d+<(\/[^>]+)>/gm), ([, path]) => path!));
-    },
-  };
-}

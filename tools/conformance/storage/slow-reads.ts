@@ -1,17 +1,11 @@
-import { readdirSync, realpathSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines, readAll, type KcatMetadata } from '../harness/clients/kcat.ts';
 import { createTopic, type Cluster } from '../harness/cluster.ts';
+import { traceMainThread } from '../harness/main-thread-calls.ts';
 import { capture, expect, run as runProgram, until } from '../harness/process.ts';
-import {
-  bytesReadFromDisk,
-  cacheCode,
-  dropFromPageCache,
-  limitReads,
-  threadPoolOf,
-  traceMainThreadReads,
-} from '../harness/slow-disk.ts';
+import { bytesReadFromDisk, cacheCode, dropFromPageCache, limitReads, threadPoolOf } from '../harness/slow-disk.ts';
 import { fetchFrom } from '../harness/secured/client-security.ts';
 
 export const title =
@@ -90,7 +84,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     // The main thread also reads pages of the executable and file system metadata, where one page would stall it for a
     // minute. The limit therefore spares the main thread, and strace shows which files that thread reads.
     cacheCode(pid);
-    trace = await traceMainThreadReads(pid);
+    trace = await traceMainThread(pid, oldFiles);
     const before = bytesReadFromDisk(pid);
     disk = limitReads(threadPoolOf(pid), stalledBytesPerSecond);
 
@@ -118,16 +112,11 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const total = bytesReadFromDisk(pid) - before;
     note(`the broker read ${total} bytes from disk`);
     expect(total > records * 1_000, 'the records were not read from disk');
-    const readOnEventLoop = await trace.stop();
-    expect(
-      [...readOnEventLoop].some((file) => file.includes('/tail-0/')),
-      'strace did not see the read of the tail',
-    );
-    const blocking = oldFiles.filter((file) => readOnEventLoop.has(realpathSync(file)));
-    expect(blocking.length === 0, `the main thread read ${blocking.join(', ')}`);
+    const blocking = await trace.stop();
+    expect(blocking.length === 0, `the main thread used old segments:\n${blocking.join('\n')}`);
   } finally {
     disk?.remove();
-    await trace?.stop();
+    trace?.kill();
     await cluster.stop();
   }
 }

@@ -1,0 +1,35 @@
+// Records with strace the system calls that the event loop of a process makes.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { realpathSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { expect, until } from './process.ts';
+
+/**
+ * Traces the main thread of a process, and none of its other threads. `stop` returns the calls that name one of `paths`, or
+ * a file below one of them, by its path or by a descriptor. It throws if the trace has no call on a socket, because strace
+ * then has not seen the process at work, or does not show what a descriptor refers to.
+ */
+export async function traceMainThread(pid: number, paths: readonly string[]) {
+  const names = new Set(paths.flatMap((path) => [path, realpathSync(path)]));
+  const prefixes = [...names].flatMap((name) => [`${name}/`, `${name}"`, `${name}>`]);
+  const strace = spawn('strace', ['-p', `${pid}`, '-y', '-s', '0'], { stdio: ['ignore', 'ignore', 'pipe'] });
+  const closed = once(strace, 'close');
+  const seen = { isAttached: false, hasSocket: false };
+  const calls: string[] = [];
+  createInterface({ input: strace.stderr }).on('line', (line) => {
+    seen.isAttached ||= line.includes('attached');
+    seen.hasSocket ||= line.includes('<socket:');
+    if (prefixes.some((prefix) => line.includes(prefix))) calls.push(line);
+  });
+  await until('strace to attach', 10_000, () => seen.isAttached);
+  return {
+    kill: () => void strace.kill(),
+    async stop() {
+      strace.kill();
+      await closed;
+      expect(seen.hasSocket, `strace saw no call of process ${pid} on a socket`);
+      return calls;
+    },
+  };
+}
