@@ -20,7 +20,7 @@ export const SUITES: Suite[] = [
     rules: [
       'libs/core/replication/src/*.ts',
       'libs/core/controller/src/partitions/*.ts',
-      'libs/engine/log-store/src/{load-log,rebuild-producers,truncate-log}.ts',
+      'libs/engine/log-store/src/{load-log,plan-truncation,rebuild-producers,truncate-log}.ts',
       'libs/engine/log-store/src/segments/scan-valid-batches.ts',
       'libs/engine/log-store/src/directory/open-log-directory.ts',
     ],

@@ -171,7 +171,10 @@ describe('a log behind a queue does not block', () => {
     const disk = createMemoryDisk({ clock: createVirtualTime().clock });
     const before = open(disk);
     fill(before, 3);
-    valueOf(before.appendAsFollower(batch(1, { baseOffset: at(2 ** 32) })));
+    valueOf(before.appendAsFollower(batch(1, { baseOffset: at(20) })));
+    // The second segment begins at offset 15.
+    before.truncateTo(at(15));
+    fill(before, 1);
     await before.close();
     const { log, queue, prepared } = queuedLog({ cleanShutdown: true, recoveryPoint: before.logEndOffset }, disk);
     await prepared(() => log.prepareTruncation(at(10)));
