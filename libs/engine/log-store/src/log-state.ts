@@ -3,7 +3,6 @@ import type { DiskQueue } from '@milena/platform';
 import type { LeaderEpochCache, ProducerState } from '@milena/replication';
 import type { SupersededSegments } from './compaction/superseded-segments';
 import type { DiskReads } from './disk-reads/disk-reads';
-import type { PreparedChange } from './disk-reads/prepared-change';
 import type { LogCorruption } from './disk-reads/read-verified';
 import type { LogConfig } from './log-config';
 import type { LogFlusher } from './log-flusher';
@@ -16,7 +15,6 @@ import type { OffsetMarker } from './checkpoints/offset-marker';
 import type { SegmentGaps } from './checkpoints/segment-gaps';
 import type { StaleStateMarker } from './checkpoints/stale-state-marker';
 import type { UnsyncedMarker } from './checkpoints/unsynced-marker';
-import type { TruncationPlan } from './plan-truncation';
 import type { RemoteReader } from './remote-reads/remote-reader';
 import type { SegmentList } from './segments/segment-list';
 import type { UnwrittenAppends } from './unwritten-appends';
@@ -61,8 +59,6 @@ export interface LogState {
   isRestarting: boolean;
   readonly superseded: SupersededSegments;
   readonly reads: DiskReads;
-  readonly truncation: PreparedChange<Offset, TruncationPlan>;
-  readonly mirroring: PreparedChange<number, ProducerState | undefined>;
   /** Reads the records below the local log start offset. Undefined in a broker without tiered storage. */
   remoteReader?: RemoteReader | undefined;
   onCorruption: ((corruption: LogCorruption) => void) | undefined;

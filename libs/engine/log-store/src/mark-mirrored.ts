@@ -1,5 +1,5 @@
 import { ProducerState } from '@milena/replication';
-import type { PlannedChange } from './disk-reads/prepared-change';
+import type { PlannedChange, PreparedChange } from './disk-reads/prepared-change';
 import { localLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
 import { replayProducers } from './rebuild-producers';
@@ -22,10 +22,14 @@ export const MIRRORING: PlannedChange<number, ProducerState | undefined> = {
 };
 
 /** Implements `PartitionLog.markMirrored`. A log that cannot store the epoch fails: it would mistake its producers. */
-export function markMirrored(log: LogState, firstLocalEpoch: number): void {
+export function markMirrored(
+  log: LogState,
+  firstLocalEpoch: number,
+  prepared: PreparedChange<number, ProducerState | undefined>,
+): void {
   if (firstLocalEpoch === log.mirrorMarker.firstLocalEpoch) return;
   failLogOnError(log, () => {
-    const producers = log.mirroring.take(log, firstLocalEpoch);
+    const producers = prepared.take(log, firstLocalEpoch);
     log.mirrorMarker.set(firstLocalEpoch);
     log.producers = producers ?? log.producers;
     if (!log.segments.isEmpty) log.flusher.directoryChanged();

@@ -12,13 +12,10 @@ import { StaleStateMarker } from './checkpoints/stale-state-marker';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { SupersededSegments } from './compaction/superseded-segments';
 import { DiskReads } from './disk-reads/disk-reads';
-import { PreparedChange } from './disk-reads/prepared-change';
 import { LogFlusher } from './log-flusher';
 import type { LogState } from './log-state';
-import { MIRRORING } from './mark-mirrored';
 import type { PartitionLogOptions } from './partition-log-types';
 import { PartitionLog } from './partition-log';
-import { TRUNCATION } from './plan-truncation';
 import { SegmentList } from './segments/segment-list';
 import { UnwrittenAppends } from './unwritten-appends';
 
@@ -60,8 +57,6 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     truncations: 0,
     isRestarting: false,
     reads: options.reads ?? new DiskReads(),
-    truncation: new PreparedChange(TRUNCATION),
-    mirroring: new PreparedChange(MIRRORING),
     superseded: new SupersededSegments(options),
     onCorruption: undefined,
   };

@@ -3,14 +3,11 @@ import { inlineQueue, type Disk } from '@milena/platform';
 import { SupersededSegments } from './compaction/superseded-segments';
 import { loadLog } from './load-log';
 import { DiskReads } from './disk-reads/disk-reads';
-import { PreparedChange } from './disk-reads/prepared-change';
 import { LogFlusher } from './log-flusher';
 import type { LogState } from './log-state';
-import { MIRRORING } from './mark-mirrored';
 import type { PartitionLogOptions } from './partition-log-types';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { PartitionLog } from './partition-log';
-import { TRUNCATION } from './plan-truncation';
 import { OffsetMarker } from './checkpoints/offset-marker';
 import { parentDirectory } from './checkpoints/small-file';
 import { StaleStateMarker } from './checkpoints/stale-state-marker';
@@ -66,8 +63,6 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
     truncations: 0,
     isRestarting: false,
     reads: options.reads ?? new DiskReads(),
-    truncation: new PreparedChange(TRUNCATION),
-    mirroring: new PreparedChange(MIRRORING),
     superseded: new SupersededSegments(options),
     onCorruption: undefined,
   };

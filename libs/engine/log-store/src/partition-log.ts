@@ -20,6 +20,7 @@ import { findCleanablePart } from './compaction/find-cleanable-part';
 import { deleteOldSegments, deleteRecordsBefore } from './segments/delete-segments';
 import { LogIntegrity } from './integrity/log-integrity';
 import { BackgroundLookup } from './disk-reads/background-lookup';
+import { PreparedChange } from './disk-reads/prepared-change';
 import { findAborted } from './disk-reads/read-batches';
 import type { LogCorruption } from './disk-reads/read-verified';
 import { runRead } from './disk-reads/run-read';
@@ -27,7 +28,7 @@ import { fetchRecords, type FetchAttempt } from './fetch-records';
 import type { LogConfig } from './log-config';
 import { localLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
-import { markMirrored } from './mark-mirrored';
+import { markMirrored, MIRRORING } from './mark-mirrored';
 import type {
   LogAppend,
   LogFetch,
@@ -36,6 +37,7 @@ import type {
   LogRecovery,
   TimestampedOffset,
 } from './partition-log-types';
+import { TRUNCATION } from './plan-truncation';
 import { abortedTransactions, offsetForTimestamp, offsetOfMaxTimestamp, readLog } from './query-log';
 import type { RemoteReader, TieredLog } from './remote-reads/remote-reader';
 import { maxTimestampOf, searchByTime, searchMaxTimestamp } from './remote-reads/search-remote';
@@ -53,6 +55,8 @@ import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
  * KAFKA_STORAGE_ERROR, and the others throw `failure`.
  */
 export class PartitionLog {
+  readonly #truncation = new PreparedChange(TRUNCATION);
+  readonly #mirroring = new PreparedChange(MIRRORING);
   #isClosed = false;
   #tiering: LogTiering | undefined;
   #firstTimestamps: BackgroundLookup | undefined;
@@ -201,7 +205,7 @@ export class PartitionLog {
 
   /** Like `prepareTruncation`, for `markMirrored`, which may have to rebuild the producer state. */
   prepareMirroring(firstLocalEpoch: number): Promise<void> | undefined {
-    return this.unusable === undefined ? this.log.mirroring.prepare(this.log, firstLocalEpoch) : undefined;
+    return this.unusable === undefined ? this.#mirroring.prepare(this.log, firstLocalEpoch) : undefined;
   }
 
   /**
@@ -209,7 +213,7 @@ export class PartitionLog {
    * leave no producer state except for open transactions. Call it before they are appended. Throws DiskError.
    */
   markMirrored(firstLocalEpoch: number): void {
-    markMirrored(this.#working(), firstLocalEpoch);
+    markMirrored(this.#working(), firstLocalEpoch, this.#mirroring);
   }
 
   /**
@@ -387,7 +391,7 @@ export class PartitionLog {
    * `truncateTo` throws the error.
    */
   prepareTruncation(to: Offset): Promise<void> | undefined {
-    return this.unusable === undefined ? this.log.truncation.prepare(this.log, to) : undefined;
+    return this.unusable === undefined ? this.#truncation.prepare(this.log, to) : undefined;
   }
 
   /**
@@ -395,7 +399,7 @@ export class PartitionLog {
    * Returns true if data was removed. A mirrored log then ends with a batch, and never inside an offset gap.
    */
   truncateTo(to: Offset): boolean {
-    return truncateTo(this.#working(), to);
+    return truncateTo(this.#working(), to, this.#truncation);
   }
 
   /**

@@ -1,10 +1,11 @@
 import { MalformedInput } from '@milena/bytes';
 import { maxOffset, minOffset, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
+import { PreparedChange } from './disk-reads/prepared-change';
 import type { LogSegment } from './segments/log-segment';
 import { setLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
-import type { TruncationPlan } from './plan-truncation';
+import { TRUNCATION, type TruncationPlan } from './plan-truncation';
 import { addSegment, createPartitionDirectory } from './roll-log';
 
 /**
@@ -30,8 +31,8 @@ export function removeSegments(log: LogState, removed: readonly LogSegment[]): v
 }
 
 /** Implements `PartitionLog.truncateTo`: removes all batches that contain offsets from `to` on. */
-export function truncateTo(log: LogState, to: Offset): boolean {
-  return failLogOnError(log, () => applyTruncation(log, log.truncation.take(log, to)));
+export function truncateTo(log: LogState, to: Offset, prepared = new PreparedChange(TRUNCATION)): boolean {
+  return failLogOnError(log, () => applyTruncation(log, prepared.take(log, to)));
 }
 
 /** Implements `PartitionLog.truncateFullyAndStartAt`: removes all data and starts an empty log at `startOffset`. */
