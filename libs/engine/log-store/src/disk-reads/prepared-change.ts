@@ -1,3 +1,4 @@
+import { sleep } from '@milena/platform';
 import type { LogState } from '../log-state';
 import { runReadSteps, type ReadSteps } from '../segments/read-steps';
 
@@ -77,7 +78,7 @@ export class PreparedChange<Target extends number, Plan> {
           ran = await reads.run(async () => queue.withoutBlocking(step));
           sliceEndMs = clock.monotonicMs() + SLICE_MS;
         } else if (timers !== undefined && clock.monotonicMs() >= sliceEndMs) {
-          await new Promise<void>((resolve) => timers.after(0, resolve));
+          await sleep(timers, 0);
           sliceEndMs = clock.monotonicMs() + SLICE_MS;
         }
         if (isStale()) {
