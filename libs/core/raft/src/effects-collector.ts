@@ -22,7 +22,7 @@ export class EffectsCollector {
   }
 
   requestFlush(flush: LogFlush): void {
-    this.flush = { ...flush, isUrgent: flush.isUrgent || this.flush?.isUrgent === true };
+    this.flush = flush;
   }
 
   send(request: OutgoingRequest): void {

@@ -196,7 +196,7 @@ export class RaftContext {
 
   /** Requests a flush up to the current log end offset. */
   scheduleFlush(): void {
-    this.effects.requestFlush(this.durable.flush(this.log.endOffset(), this.log.lastEpoch()));
+    this.effects.requestFlush(this.durable.flush(this.log.endOffset()));
   }
 
   raiseHighWatermark(to: Offset): void {

@@ -27,8 +27,6 @@ export interface LogFlush {
   readonly endOffset: Offset;
   /** Number of truncations so far, so that a flush that started before a truncation is ignored after it. */
   readonly generation: number;
-  /** True for the first records of an epoch: the quorum is unavailable until a majority has flushed them. */
-  readonly isUrgent: boolean;
 }
 
 /** This replica's role, its epoch, and the leader that it knows. */

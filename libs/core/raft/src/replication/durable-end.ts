@@ -5,8 +5,6 @@ import type { LogFlush } from '../raft-effects';
 export class DurableEnd {
   private generation = 0;
   private truncating = false;
-  /** Epoch of the last record for which a flush was requested. */
-  private flushRequestedForEpoch: number | undefined;
 
   constructor(private end: Offset) {}
 
@@ -22,11 +20,9 @@ export class DurableEnd {
     return this.truncating;
   }
 
-  /** Creates the flush request for all records before `endOffset`. `lastEpoch` is the epoch of the last of them. */
-  flush(endOffset: Offset, lastEpoch: number): LogFlush {
-    const isUrgent = lastEpoch !== this.flushRequestedForEpoch;
-    this.flushRequestedForEpoch = lastEpoch;
-    return { endOffset, generation: this.generation, isUrgent };
+  /** Creates the flush request for all records before `endOffset`. */
+  flush(endOffset: Offset): LogFlush {
+    return { endOffset, generation: this.generation };
   }
 
   flushed({ endOffset, generation }: LogFlush): void {
