@@ -20,6 +20,8 @@ import { UnwrittenAppends } from './unwritten-appends';
  */
 function unsyncedParents(disk: Disk, dir: string): readonly string[] {
   const parents = [parentDirectory(dir)];
+  // The disk of a queue whose root is `dir` does not know the directories above it.
+  if (disk.exists(dir)) return parents;
   for (let missing = parents[0]; missing !== undefined && missing !== '/' && !disk.exists(missing);) {
     missing = parentDirectory(missing);
     parents.push(missing);
