@@ -36,6 +36,7 @@ export { INITIAL_QUORUM_STATE, type QuorumState } from './quorum-state';
 export type { RaftLog } from './raft-log';
 export type { KraftUpgrade } from './voters/kraft-upgrade';
 export { continuesSnapshot } from './replication/epoch-ends';
+export { truncationOffset } from './replication/fetching';
 export { checkNewSnapshot } from './snapshots/new-snapshot-check';
 export type { ControlRecord, RaftBatch, RaftBatches } from './raft-batches';
 export { DEFAULT_RAFT_SETTINGS, type BootstrapVoters, type RaftOptions, type RaftSettings } from './raft-options';

@@ -103,7 +103,9 @@ function createObserver(
 ): RaftDriver {
   return createRaftDriver({
     ...properties,
-    platform: config.isDiskless ? { ...platform, disk: createMemoryDisk({ clock: platform.clock }) } : platform,
+    platform: config.isDiskless
+      ? { ...platform, disk: createMemoryDisk({ clock: platform.clock }), writeBehind: undefined }
+      : platform,
     role: 'observer',
     logDir: config.metadataDir,
     // A broker already locks each of its log directories.

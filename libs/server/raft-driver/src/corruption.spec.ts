@@ -242,6 +242,10 @@ describe('snapshot corruption on a running node', () => {
     for (const value of ['g', 'h']) await cluster.commit(value);
     await cluster.snapshot(1);
     expect(cluster.snapshotFiles(1)).toHaveLength(2);
+    // The restart empties the write buffer, which has the intact bytes.
+    await cluster.stop(1);
+    await cluster.run(1, 'voter');
+    await cluster.everywhere('h');
     return cluster;
   }
 

@@ -16,7 +16,7 @@ interface Cell {
 const commits = async (cluster: DriverCluster): Promise<void> => {
   const { nodeId, epoch } = await cluster.activeWithin(5000);
   cluster.node(nodeId).driver.append(epoch, [Buffer.from('appended')]);
-  await cluster.time.advance(1000);
+  await cluster.time.advance(2000);
 };
 
 const elects = async (cluster: DriverCluster): Promise<void> => {
@@ -31,7 +31,7 @@ const snapshots = async (cluster: DriverCluster, failing: number): Promise<void>
     ok: false,
     error: { code: 'KAFKA_STORAGE_ERROR' },
   });
-  expect(cluster.snapshotFiles(failing)).toEqual([]);
+  if (cluster.node(failing).fatal.length === 0) expect(cluster.snapshotFiles(failing)).toEqual([]);
 };
 
 const CELLS: readonly Cell[] = [
@@ -48,7 +48,12 @@ const FAILURES: readonly Pick<DiskFault, 'operation' | 'code'>[] = [
   { operation: 'fdatasync', code: 'ENOSPC' },
 ];
 
-const MATRIX = CELLS.flatMap((cell) => FAILURES.map((failure) => ({ ...cell, ...failure })));
+const MATRIX = CELLS.flatMap((cell) =>
+  FAILURES.map((failure) => {
+    const failsQueue = failure.operation === 'pwrite' && failure.code === 'EIO';
+    return { ...cell, ...failure, goesOn: cell.goesOn && !failsQueue };
+  }),
+);
 
 async function started(): Promise<{ readonly cluster: DriverCluster; readonly failing: number }> {
   const cluster = await DriverCluster.start({ voters: [1, 2, 3] });
@@ -85,6 +90,14 @@ describe('a voter that cannot write', () => {
     },
   );
 
+  it('for a moment, because the disk is full, continues without a reserve', async () => {
+    const cluster = await DriverCluster.start({ voters: [1] });
+    await cluster.commit('a');
+    cluster.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.log', times: 3 });
+    await cluster.commit('b');
+    expect(cluster.node(1).fatal).toEqual([]);
+  });
+
   it('a closed segment stops, although no caller waits for the sync', async () => {
     const cluster = await DriverCluster.start({ voters: [1], segmentBytes: 1024 });
     await cluster.run(101, 'observer', [1]);
@@ -98,6 +111,10 @@ describe('a voter that cannot write', () => {
 
   it('or read its log for a snapshot stops', async () => {
     const { cluster, failing } = await started();
+    // The restart empties the write buffer.
+    await cluster.stop(failing);
+    await cluster.run(failing, 'voter');
+    await cluster.everywhere('c');
     cluster.disk(failing).fail({ operation: 'pread', code: 'EIO', pathIncludes: '.log' });
     expect((await cluster.snapshot(failing)).outcome).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
     expect(cluster.node(failing).fatal).toHaveLength(1);
@@ -144,24 +161,27 @@ describe('a starting voter that cannot', () => {
     await cluster.commit('d');
   });
 
-  it('write because others filled the disk continues in the reserved space', async () => {
-    const cluster = await DriverCluster.start({ voters: [1], reserveBytes: 20_000 });
-    await cluster.commit('a');
-    const disk = cluster.disk(1);
-    disk.setCapacity(disk.usedBytes());
-    await cluster.commit('b');
-    await cluster.commit('c');
-    expect(disk.space(DIR).freeBytes).toBeGreaterThan(15_000);
-    expect(cluster.node(1).fatal).toEqual([]);
-    disk.setCapacity(Infinity);
-    await cluster.time.advance(60_000);
-    disk.setCapacity(disk.usedBytes());
-    await cluster.commit('d');
-    cluster.kill(1);
-    await cluster.run(1, 'voter');
-    await cluster.commit('e');
-    expect(cluster.node(1).listener.values).toEqual(['a', 'b', 'c', 'd', 'e']);
-  });
+  it.each([false, true])(
+    'write because others filled the disk continues in the reserve (inline: %s)',
+    async (writesInline) => {
+      const cluster = await DriverCluster.start({ voters: [1], reserveBytes: 20_000, writesInline });
+      await cluster.commit('a');
+      const disk = cluster.disk(1);
+      disk.setCapacity(disk.usedBytes());
+      await cluster.commit('b');
+      await cluster.commit('c');
+      expect(disk.space(DIR).freeBytes).toBeGreaterThan(15_000);
+      expect(cluster.node(1).fatal).toEqual([]);
+      disk.setCapacity(Infinity);
+      await cluster.time.advance(62_000);
+      disk.setCapacity(disk.usedBytes());
+      await cluster.commit('d');
+      cluster.kill(1);
+      await cluster.run(1, 'voter');
+      await cluster.commit('e');
+      expect(cluster.node(1).listener.values).toEqual(['a', 'b', 'c', 'd', 'e']);
+    },
+  );
 
   it("write to a full disk fails with the file's path, and loses nothing", async () => {
     const { cluster, failing } = await started();

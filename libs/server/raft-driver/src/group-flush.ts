@@ -1,20 +1,18 @@
-import type { LogFlush } from '@milena/raft';
-
 /** Group commit: runs one flush at a time. The next flush covers everything appended during the previous one. */
-export interface GroupFlush {
+export interface GroupFlush<Flush> {
   /** Requests a flush. `onFlushed` receives the last request made before the flush started. */
-  request(flush: LogFlush): void;
+  request(flush: Flush): void;
   /** Resolves when no flush is in progress. */
   idle(): Promise<void>;
 }
 
 /** Creates a GroupFlush. A failed flush is fatal and is never retried, because the data must be considered lost. */
-export function createGroupFlush(options: {
-  flush(target: LogFlush): Promise<unknown>;
-  onFlushed(flush: LogFlush): void;
+export function createGroupFlush<Flush>(options: {
+  flush(target: Flush): Promise<unknown>;
+  onFlushed(flush: Flush): void;
   onFatal(error: unknown): void;
-}): GroupFlush {
-  let wanted: LogFlush | undefined;
+}): GroupFlush<Flush> {
+  let wanted: Flush | undefined;
   let running: Promise<void> | undefined;
 
   async function run(): Promise<void> {

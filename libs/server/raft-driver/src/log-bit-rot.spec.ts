@@ -5,8 +5,9 @@ import { DriverCluster } from './testing/driver-cluster';
 const DIR = metadataDir('/data');
 const VALUES = ['a', 'b', 'c', 'd', 'e', 'f'];
 
+/** Commits VALUES. The nodes have no write buffer, from which they would serve the intact batches. */
 async function committed(segmentBytes = 256): Promise<{ readonly cluster: DriverCluster; readonly leader: number }> {
-  const cluster = await DriverCluster.start({ voters: [1, 2, 3], segmentBytes });
+  const cluster = await DriverCluster.start({ voters: [1, 2, 3], segmentBytes, writesInline: true });
   await cluster.activeWithin(5000);
   for (const value of VALUES) await cluster.commit(value);
   await cluster.time.advance(1000);
@@ -52,6 +53,16 @@ describe('a committed batch that is corrupted on a running leader', () => {
       expect(cluster.node(leader).listener.values).toEqual([...VALUES, 'g']);
     },
   );
+
+  it('is not replicated once it has left the write buffer', async () => {
+    const cluster = await DriverCluster.start({ voters: [1], bufferBytes: 1024 });
+    for (const value of ['a', 'b'.repeat(2000), 'c'.repeat(2000)]) await cluster.commit(value);
+    rot(cluster, 1, { before: 2, byte: 30 });
+    const { listener } = await cluster.startObserver(101);
+    await cluster.time.advance(1000);
+    expect(cluster.node(1).fatal).toMatchObject([{ name: 'UnusableMetadataLog' }]);
+    expect(listener.values).toEqual([]);
+  });
 
   it.each([0, 16, 30])('prevents a snapshot that ends at it: byte %i', async (byte) => {
     const { cluster, leader } = await committed();

@@ -40,7 +40,8 @@ export interface MetadataSnapshot {
   readonly timestamp: TimestampMs;
   /**
    * Reads the record values lazily from disk, batch by batch. Valid only during `onSnapshot`; each batch is valid until
-   * the next one is read. Throws UnusableSnapshot if the file is corrupt.
+   * the next one is read. One batch is read ahead of each step, so a step that takes several may block on the disk.
+   * Throws UnusableSnapshot if the file is corrupt.
    */
   batches(): Iterable<{ readonly records: readonly Buffer[] }>;
 }
@@ -154,7 +155,7 @@ export interface MetadataLog extends QuorumView {
    * snapshot.
    * - OPERATION_NOT_ATTEMPTED: another snapshot is being written, the node stops, or the leader's snapshot superseded
    * it.
-   * - KAFKA_STORAGE_ERROR: the disk is full or failed.
+   * - KAFKA_STORAGE_ERROR: the disk is full or has failed.
    */
   createSnapshot(id: OffsetAndEpoch, records: Iterable<Uint8Array>): Promise<Result<void>>;
   /**

@@ -59,6 +59,7 @@ describe('an observer', () => {
     await cluster.activeWithin(100);
     await cluster.startObserver(10);
     await cluster.commit('a');
+    await cluster.written(10);
     cluster.kill(1);
     cluster.kill(10);
     const { driver, listener } = await cluster.run(10, 'observer', [1]);

@@ -1,7 +1,7 @@
 import type { LeaderInfo } from '@milena/controller-client';
 import type { PartitionLog } from '@milena/log-store';
 import { failure, invariant, type Offset, type OffsetAndEpoch, type Result, ZERO_OFFSET } from '@milena/model';
-import type { CallOrigin, DiskLock } from '@milena/platform';
+import type { CallOrigin, DiskLock, DiskQueue } from '@milena/platform';
 import { type BootstrapVoters, INITIAL_QUORUM_STATE, type KraftUpgrade } from '@milena/raft';
 import { encodeBatch } from '@milena/record-batch';
 import { LogRepair, type LostRecords } from './log-repair';
@@ -23,10 +23,11 @@ import { createRaftPump, type RaftPump } from './raft-pump';
 import type { RaftPumpOptions } from './raft-pump-options';
 import { bootstrapVoters, quorumStateFormat } from './storage/bootstrap-voters';
 import { checkQuorumStateIsCurrent, checkQuorumStateExists } from './storage/check-quorum-state';
-import { DiskReserve, RESERVE_FILE } from './storage/disk-reserve';
 import { metadataDir } from './storage/format-storage';
 import { lockLogDir } from './storage/lock-log-dir';
-import { readQuorumState, writeQuorumState } from './storage/quorum-state-file';
+import { MetadataDisk } from './storage/metadata-disk';
+import { readQuorumState } from './storage/quorum-state-file';
+import { QuorumStateWriter } from './storage/quorum-state-writer';
 
 /** Default of the option `batchBytesMax` (Kafka's internal limit of the metadata log). */
 const APPEND_BYTES_MAX = 8 * 1024 * 1024;
@@ -61,8 +62,8 @@ export function createRaftDriver(options: RaftDriverOptions): RaftDriver {
 
 class Driver implements RaftDriver {
   readonly nodeId: number;
-  readonly #options: RaftDriverOptions;
-  readonly #ballast: DiskReserve | undefined;
+  /** Once the directory is open, the platform's disk is that of `#disk`. */
+  #options: RaftDriverOptions;
   readonly #service: RaftService | undefined;
   readonly #early: MetadataLogListener[] = [];
   #hasFailed = false;
@@ -70,6 +71,8 @@ class Driver implements RaftDriver {
   #starting: Promise<void> = Promise.resolve();
   #stopping: Promise<void> | undefined;
   #lock: DiskLock | undefined;
+  #disk: MetadataDisk | undefined;
+  #state: QuorumStateWriter | undefined;
   #log: PartitionLog | undefined;
   #snapshots: OpenedMetadataLog['snapshots'] | undefined;
   #mark: CommittedMark | undefined;
@@ -86,10 +89,7 @@ class Driver implements RaftDriver {
       'a voter must have an endpoint and a service host',
       { nodeId: options.nodeId },
     );
-    const { platform, reserveBytes: sizeInBytes = 0 } = options;
-    const path = `${metadataDir(options.logDir)}/${RESERVE_FILE}`;
-    this.#ballast = sizeInBytes > 0 ? new DiskReserve({ platform, path, sizeInBytes }) : undefined;
-    this.#options = { ...options, platform: { ...platform, disk: this.#ballast?.disk ?? platform.disk } };
+    this.#options = options;
     this.nodeId = options.nodeId;
     this.#service = serviceHost === undefined ? undefined : this.#serve(serviceHost);
   }
@@ -191,13 +191,28 @@ class Driver implements RaftDriver {
     return this.#pump?.describe() ?? unknown;
   }
 
-  async #open(): Promise<void> {
-    const { platform, logDir } = this.#options;
-    const dir = metadataDir(logDir);
+  /** Locks the log directory, and opens the queue of the metadata log's directory. */
+  #openDisk(dir: string): MetadataDisk {
+    const { platform, logDir, reserveBytes = 0 } = this.#options;
     if (this.#options.locksLogDir === true) this.#lock = lockLogDir(platform.disk, logDir);
     platform.disk.makeDirectory(dir);
+    const opened = new MetadataDisk({ platform, dir, reserveBytes, onFailed: (error) => this.#diskFailed(error) });
+    this.#disk = opened;
+    this.#options = { ...this.#options, platform: { ...platform, disk: opened.disk } };
+    return opened;
+  }
+
+  /** During startup and shutdown, the failing call itself throws the error. */
+  #diskFailed(error: unknown): void {
+    if (this.#phase === 'running') this.#fail(error);
+  }
+
+  async #open(): Promise<void> {
+    const dir = metadataDir(this.#options.logDir);
+    const { queue, reserve } = this.#openDisk(dir);
+    const { platform, logDir, role } = this.#options;
     await platform.disk.fsyncDirectory(logDir);
-    this.#ballast?.fill();
+    await reserve?.fill();
     // The previous process may have died between renaming quorum-state and syncing the directory. State that this
     // process acts on, above all a vote, must survive a power failure.
     await platform.disk.fsyncDirectory(dir);
@@ -209,20 +224,20 @@ class Driver implements RaftDriver {
     if (mark !== undefined) checkQuorumStateExists(dir, restored, mark);
     const mayFetchAgain = this.#mayFetchAgain(bootstrap);
     const { logConfig } = this.#options;
-    const opened = await openMetadataLog({ platform, dir, logConfig, mark, mayFetchAgain });
-    // During startup and shutdown, the failing call itself throws the error.
-    opened.log.onFailed = (error) => {
-      if (this.#phase === 'running') this.#fail(error);
-    };
+    const opened = await openMetadataLog({ platform, queue, dir, logConfig, mark, mayFetchAgain });
+    opened.log.onFailed = (error) => this.#diskFailed(error);
     this.#log = opened.log;
     this.#snapshots = opened.snapshots;
     if (mark !== undefined) checkQuorumStateIsCurrent(dir, restored, { mark, log: opened.log });
     if (opened.lost !== undefined) await beginPendingRepair(platform.disk, dir);
+    const state = new QuorumStateWriter({ disk: platform.disk, dir, role, onFatal: (error) => this.#fail(error) });
+    this.#state = state;
     if (mark === undefined && this.#options.persistsCommittedOffset === true)
       this.#mark = await this.#openObserverMark(dir, opened.log);
     if (this.#phase !== 'starting') return;
     this.#phase = 'running';
-    const parts = { log: opened.log, snapshots: opened.snapshots, mark: this.#mark, bootstrap, dir, mayFetchAgain };
+    const { log, snapshots } = opened;
+    const parts = { log, snapshots, queue, state, mark: this.#mark, bootstrap, dir, mayFetchAgain };
     if (opened.lost === undefined) this.#joinQuorum(parts);
     else this.#fetchAgain(opened.lost, parts);
   }
@@ -233,6 +248,8 @@ class Driver implements RaftDriver {
     this.#repair = undefined;
     for (const listener of this.#early.splice(0)) pump.subscribe(listener);
     pump.start();
+    // The state machine has replayed the log, which ends the startup.
+    parts.queue.start();
   }
 
   /** Fetches the lost records again, then joins the quorum. */
@@ -259,15 +276,14 @@ class Driver implements RaftDriver {
 
   #pumpOptions(parts: RaftParts): RaftPumpOptions {
     const { platform } = this.#options;
-    const { dir, ...rest } = parts;
+    const { dir, state, ...rest } = parts;
     return {
       onFetched() {},
       ...rest,
       driver: this.#options,
       restored: readQuorumState(platform.disk, dir) ?? INITIAL_QUORUM_STATE,
       service: this.#service,
-      persist: (state, kraftVersion) =>
-        writeQuorumState(platform.disk, dir, state, quorumStateFormat(parts.bootstrap, kraftVersion)),
+      persist: (wanted, kraftVersion) => state.persist(wanted, quorumStateFormat(parts.bootstrap, kraftVersion)),
       onFatal: (error) => this.#fail(error),
     };
   }
@@ -291,7 +307,9 @@ class Driver implements RaftDriver {
   #openObserverMark(dir: string, log: PartitionLog): Promise<CommittedMark> {
     const { disk, clock, timers, meter } = this.#options.platform;
     const onFatal = (error: unknown): void => this.#fail(error);
-    return openObserverMark({ disk, clock, timers, meter, dir, onFatal, syncLog: () => log.flush() }, log.logEndOffset);
+    // A node that becomes a voter rejects a mark that is newer than its quorum state.
+    const syncLog = (): Promise<unknown> => Promise.all([log.flush(), this.#state?.idle()]);
+    return openObserverMark({ disk, clock, timers, meter, dir, onFatal, syncLog }, log.logEndOffset);
   }
 
   /**
@@ -306,14 +324,19 @@ class Driver implements RaftDriver {
 
   async #close(): Promise<void> {
     const before = this.#phase;
-    this.#ballast?.close();
+    this.#disk?.reserve?.close();
     if (before === 'running') await this.#pump?.shutdown(HAND_OVER_TIMEOUT_MS);
     this.#phase = 'stopping';
     if (before === 'starting') await this.#starting.catch(() => undefined);
     await this.#repair?.idle();
     await this.#pump?.close();
+    await this.#state?.idle();
     await this.#mark?.close();
-    await this.#log?.close();
+    try {
+      await this.#log?.close();
+    } finally {
+      await this.#disk?.queue.close();
+    }
     this.#lock?.release();
   }
 
@@ -322,7 +345,8 @@ class Driver implements RaftDriver {
     const snapshots = this.#snapshots;
     const highWatermark = this.highWatermark();
     if (this.#phase !== 'running' || this.#repair !== undefined || highWatermark === undefined) return undefined;
-    return log && snapshots && { nodeId: this.nodeId, log, snapshots, highWatermark };
+    const queue = this.#disk?.queue;
+    return queue && log && snapshots && { nodeId: this.nodeId, queue, log, snapshots, highWatermark };
   }
 
   #serve(serviceHost: NonNullable<RaftDriverOptions['serviceHost']>): RaftService {
@@ -345,7 +369,7 @@ class Driver implements RaftDriver {
     if (this.#hasFailed) return;
     this.#hasFailed = true;
     this.#phase = 'stopping';
-    this.#ballast?.close();
+    this.#disk?.reserve?.close();
     this.#pump?.halt();
     this.#options.platform.logger.error('fatal error in the metadata log; stopping', { error });
     this.#options.onFatal(error);
@@ -355,6 +379,8 @@ class Driver implements RaftDriver {
 /** The opened storage that a pump uses, both during a repair and in normal operation. */
 interface RaftParts extends Omit<OpenedMetadataLog, 'lost'> {
   readonly dir: string;
+  readonly queue: DiskQueue;
+  readonly state: QuorumStateWriter;
   readonly bootstrap: BootstrapVoters;
   readonly mark: CommittedMark | undefined;
   readonly mayFetchAgain: boolean;

@@ -1,4 +1,5 @@
 import type { PartitionLog } from '@milena/log-store';
+import type { DiskQueue } from '@milena/platform';
 import type { BootstrapVoters, FetchResponse, QuorumState } from '@milena/raft';
 import type { CommittedMark } from './log/committed-mark';
 import type { RaftDriverOptions } from './raft-driver-options';
@@ -7,6 +8,7 @@ import type { SnapshotStore } from './snapshots/snapshot-store';
 
 export interface RaftPumpOptions {
   readonly driver: RaftDriverOptions;
+  readonly queue: DiskQueue;
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;
   /**

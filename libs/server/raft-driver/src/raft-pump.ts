@@ -5,8 +5,10 @@ import {
   type KraftUpgrade,
   DEFAULT_RAFT_SETTINGS,
   type Leadership,
+  type LogFlush,
   type QuorumState,
   type RaftEffects,
+  type RaftLog,
   type RaftRequest,
   type OutgoingResponse,
   type Voter,
@@ -22,8 +24,10 @@ import { DEFAULT_METADATA_RETENTION } from './log/clean-log';
 import { LogId } from './log/log-id';
 import { createMetadataRaftLog } from './log/metadata-raft-log';
 import type { MetadataLogListener, QuorumDescription, ReplicaIdentity } from './metadata-log';
+import { createDiskAwareClient } from './peers/disk-aware-client';
 import { LeaderContact } from './peers/leader-contact';
-import { createRaftClient, type RaftClient } from './peers/raft-client';
+import type { RaftClient } from './peers/raft-client';
+import { ReplicaReads } from './peers/replica-reads';
 import { createVoterConnections } from './peers/voter-connections';
 import { quorumDescription } from './quorum-description';
 import { RaftMetrics } from './raft-metrics';
@@ -92,6 +96,7 @@ class Pump implements RaftPump {
   readonly #contact: LeaderContact;
   readonly #confirmations = new LeadershipConfirmations();
   readonly #logId: LogId;
+  readonly #reads: ReplicaReads;
   readonly #metrics: RaftMetrics;
   readonly #tracing: RaftTracing | undefined;
   #quorumState: QuorumState;
@@ -107,22 +112,24 @@ class Pump implements RaftPump {
 
   constructor(options: RaftPumpOptions) {
     this.#options = options;
-    const { driver, log, snapshots } = options;
+    const { driver, queue, log, snapshots } = options;
     const { clock, timers, logger, disk } = driver.platform;
     const raftLog = createMetadataRaftLog(log, snapshots, (id) => this.#snapshots.verify(id));
-    const stored = { log: raftLog, restored: options.restored, bootstrap: options.bootstrap };
+    const onFatal = (error: unknown): void => this.#fail(error);
+    this.#reads = new ReplicaReads({ queue, log: raftLog, leaderEpoch: () => this.#ledEpoch, onFatal });
+    const stored = { log: this.#reads.log, restored: options.restored, bootstrap: options.bootstrap };
     this.#raft = raftOfDriver(driver, stored, () => this.#tracing?.election.won());
     this.#leadership = this.#raft.leadership;
     const { clusterId, settings } = driver;
     const { fetchTimeoutMs } = { ...DEFAULT_RAFT_SETTINGS, ...settings };
-    this.#logId = new LogId({ disk, logger, dir: log.dir, log: raftLog });
+    this.#logId = new LogId({ disk, logger, log, read: raftLog.read });
     this.#contact = new LeaderContact({ clock, logger, clusterId, logId: this.#logId, fetchTimeoutMs });
     this.#quorumState = options.restored;
     this.#wantedState = options.restored;
     this.#metrics = this.#measure();
     this.#tracing = driver.platform.tracer.isOn ? new RaftTracing(driver) : undefined;
-    const onFatal = (error: unknown): void => this.#fail(error);
     this.#delivery = createCommitDelivery({
+      queue,
       log: raftLog,
       snapshots,
       timers,
@@ -134,7 +141,7 @@ class Pump implements RaftPump {
     this.#snapshots = this.#manageSnapshots();
     this.#flush = this.#mergeFlushes();
     this.#timer = createTickTimer({ clock, timers }, () => this.#input(() => this.#raft.tick()));
-    this.#client = this.#callPeers();
+    this.#client = this.#callPeers(raftLog);
     this.#connections = createVoterConnections({
       platform: driver.platform,
       others: () => this.#otherVoters(),
@@ -160,6 +167,11 @@ class Pump implements RaftPump {
 
   get listeners(): readonly MetadataLogListener[] {
     return this.#delivery.listeners;
+  }
+
+  get #ledEpoch(): number | undefined {
+    const { role, epoch } = this.#raft.leadership;
+    return role === 'leader' && !this.#closed ? epoch : undefined;
   }
 
   start(): void {
@@ -302,7 +314,7 @@ class Pump implements RaftPump {
     });
   }
 
-  #mergeFlushes(): GroupFlush {
+  #mergeFlushes(): GroupFlush<LogFlush> {
     return createGroupFlush({
       flush: () => this.#options.log.flush(),
       onFlushed: (flush) => {
@@ -313,10 +325,10 @@ class Pump implements RaftPump {
     });
   }
 
-  #callPeers(): RaftClient {
-    const { driver, log } = this.#options;
+  #callPeers(raftLog: RaftLog): RaftClient {
+    const { driver, queue, log } = this.#options;
     const { clock, timers, logger } = driver.platform;
-    return createRaftClient({
+    const options: Parameters<typeof createDiskAwareClient>[0] = {
       connector: driver.connector,
       clock,
       timers,
@@ -342,7 +354,8 @@ class Pump implements RaftPump {
           this.#input(() => this.#raft.peerSuspected(nodeId));
         },
       },
-    });
+    };
+    return createDiskAwareClient(options, { queue, log, raftLog, onFatal: (error) => this.#fail(error) });
   }
 
   #logAheadOfRecovery(): void {
@@ -375,9 +388,10 @@ class Pump implements RaftPump {
   }
 
   #manageSnapshots(): SnapshotManager {
-    const { driver, log, snapshots } = this.#options;
+    const { driver, queue, log, snapshots } = this.#options;
     return new SnapshotManager({
       platform: driver.platform,
+      queue,
       log,
       snapshots,
       raft: this.#raft,
@@ -395,6 +409,7 @@ class Pump implements RaftPump {
     try {
       const resignations = this.#raft.stalledDiskResignations;
       const result = handle();
+      this.#logId.logChanged();
       if (this.#raft.stalledDiskResignations > resignations) {
         const { driver, log } = this.#options;
         driver.platform.logger.warn('resigning because the disk of the metadata log has stalled', {
@@ -444,8 +459,10 @@ class Pump implements RaftPump {
     const tracing = this.#tracing;
     for (const each of effects.responses) {
       if (this.#confirmations.complete(each)) continue;
-      const response = this.#withLogId(each);
-      this.#options.service?.respond(tracing?.responding(response) ?? response);
+      this.#reads.complete(each.response, (complete) => {
+        const response = this.#withLogId({ ...each, response: complete });
+        if (!this.#closed) this.#options.service?.respond(tracing?.responding(response) ?? response);
+      });
     }
     for (const request of effects.requests) this.#client.send(tracing?.sending(request) ?? request);
   }

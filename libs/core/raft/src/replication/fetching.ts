@@ -7,6 +7,7 @@ import type { Destination } from '../request-manager';
 import type { OutgoingRequest } from '../raft-effects';
 import type { RaftBatch } from '../raft-batches';
 import type { RaftContext } from '../raft-context';
+import type { RaftLog } from '../raft-log';
 import type { Role } from '../role';
 import type { Follower } from '../roles/follower';
 import type { Prospective } from '../roles/prospective';
@@ -114,15 +115,19 @@ export function handleFetchResponse(context: RaftContext, sent: OutgoingRequest,
 }
 
 /**
- * Truncates the log to the point where it diverges from the leader's (KIP-595). If the local log lacks the diverging
- * epoch, it is truncated to the end of the next lower epoch, and the next fetch continues the search.
+ * Returns the offset at which `log` diverges from the leader's (KIP-595). If it lacks the diverging epoch, that is the end
+ * of the next lower epoch, and the next fetch continues the search.
  */
-function truncate(context: RaftContext, diverging: DivergingEpoch): void {
-  const { log } = context;
+export function truncationOffset(log: RaftLog, diverging: DivergingEpoch): Offset {
   const own = endOffsetForEpoch(log, diverging.epoch);
   const hasEpoch = diverging.epoch > 0 && own.epoch === diverging.epoch;
   const limit = diverging.epoch === 0 ? log.endOffset() : own.offset;
-  const target = hasEpoch || diverging.epoch === 0 ? minOffset(limit, diverging.endOffset) : limit;
+  return hasEpoch || diverging.epoch === 0 ? minOffset(limit, diverging.endOffset) : limit;
+}
+
+function truncate(context: RaftContext, diverging: DivergingEpoch): void {
+  const { log } = context;
+  const target = truncationOffset(log, diverging);
   invariant(target >= (context.highWatermark ?? 0), 'the truncation offset must not be below the high watermark', {
     target,
     highWatermark: context.highWatermark,

@@ -1,5 +1,5 @@
 import { minOffset, type Offset, ZERO_OFFSET } from '@milena/model';
-import type { Timers } from '@milena/platform';
+import type { DiskQueue, Timers } from '@milena/platform';
 import type { Leadership, RaftLog } from '@milena/raft';
 import { CommittedBatches } from './committed-batches';
 import { ListenerProgress } from './listener-progress';
@@ -27,6 +27,7 @@ export interface CommitDelivery {
 
 /** What a CommitDelivery reads, and where it reports a fatal error. */
 export interface CommitDeliveryOptions {
+  readonly queue: DiskQueue;
   readonly log: RaftLog;
   readonly snapshots: SnapshotStore;
   readonly timers: Timers;
@@ -38,9 +39,11 @@ export interface CommitDeliveryOptions {
 
 /** Delivers from `log` and `snapshots`. If a listener throws, the error goes to `onFatal` and delivery stops. */
 export function createCommitDelivery(options: CommitDeliveryOptions): CommitDelivery {
-  const { log, snapshots, timers, tracing, onFatal } = options;
+  const { queue, log, snapshots, timers, tracing, onFatal } = options;
   const progresses: ListenerProgress[] = [];
   const batches = new CommittedBatches(log, tracing);
+  const resumeAfter = (reading: Promise<void>): void => void reading.then(run, onFatal);
+  const sources = { queue, log, batches, snapshots, resumeAfter };
   let highWatermark: Offset = ZERO_OFFSET;
   let { committedAtStart } = options;
   let leadership: Leadership | undefined;
@@ -61,8 +64,7 @@ export function createCommitDelivery(options: CommitDeliveryOptions): CommitDeli
   function notifyListeners(): boolean {
     for (const progress of progresses) if (isOpen()) notifyListener(progress);
     tracing?.delivered(progresses.reduce((end, { nextOffset }) => minOffset(end, nextOffset), highWatermark));
-    const isBehind = progresses.some(({ nextOffset, isReplaying }) => isReplaying || nextOffset < highWatermark);
-    return isBehind || state === 'changed while running';
+    return progresses.some((each) => each.canDeliver(highWatermark)) || state === 'changed while running';
   }
 
   function run(): void {
@@ -90,9 +92,7 @@ export function createCommitDelivery(options: CommitDeliveryOptions): CommitDeli
   }
 
   return {
-    add(listener) {
-      progresses.push(new ListenerProgress(listener, { log, batches, snapshots }));
-    },
+    add: (listener) => void progresses.push(new ListenerProgress(listener, sources)),
     leadership: (now) => void (leadership = now),
     committed: (offset) => void (highWatermark = offset),
     truncated(end) {

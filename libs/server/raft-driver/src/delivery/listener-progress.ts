@@ -8,13 +8,14 @@ import {
   type TimestampMs,
   ZERO_OFFSET,
 } from '@milena/model';
+import type { DiskQueue } from '@milena/platform';
 import type { Leadership, RaftLog } from '@milena/raft';
 import type { BatchView } from '@milena/record-batch';
 import { isElectionInProgress } from '../election-in-progress';
 import { committedLeaderChange } from '../log/committed-batch';
 import { type MetadataLogListener } from '../metadata-log';
-import type { SnapshotStore } from '../snapshots/snapshot-store';
-import type { CommittedBatches } from './committed-batches';
+import type { OpenSnapshot, SnapshotStore } from '../snapshots/snapshot-store';
+import type { CommittedBatches, DeliveredBatch } from './committed-batches';
 
 /**
  * Steps of a snapshot or a large batch that a listener runs before yielding to the event loop: a few milliseconds of work. The first
@@ -38,7 +39,10 @@ export function leaderInfo({ leaderId, epoch, leaderEndpoint }: Leadership): Lea
 export interface ListenerSources {
   readonly log: Pick<RaftLog, 'startOffset'>;
   readonly batches: CommittedBatches;
-  readonly snapshots: Pick<SnapshotStore, 'latest' | 'load'>;
+  readonly snapshots: Pick<SnapshotStore, 'latest' | 'open'>;
+  readonly queue: Pick<DiskQueue, 'withoutBlocking'>;
+  /** Continues the delivery after a read of the disk, which may reject. */
+  resumeAfter(reading: Promise<void>): void;
 }
 
 /** Tracks one listener's position in the log and delivers its next events (Kafka's ListenerContext). */
@@ -51,6 +55,11 @@ export class ListenerProgress {
   /** The epoch of the last `onLeader` call, until `onResigned` is called. */
   #activeEpoch: number | undefined;
   #loading: Loading | undefined;
+  /** The snapshot that is being delivered, or whose first bytes are being read. */
+  #snapshot: OpenSnapshot | undefined;
+  /** The batches at `#nextOffset`, from their read until their delivery. */
+  #chunk: readonly DeliveredBatch[] = [];
+  #isReading = false;
   #isReplaying: boolean;
 
   constructor(
@@ -75,11 +84,31 @@ export class ListenerProgress {
     return this.#loading !== undefined;
   }
 
+  /** Whether the listener is behind, and its next chunk is not being read from the disk. */
+  canDeliver(highWatermark: Offset): boolean {
+    return !this.#isReading && (this.#isReplaying || this.#nextOffset < highWatermark);
+  }
+
   /** Aborts the steps in progress. Called when delivery stops. */
   close(): void {
     const { steps } = this.#loading ?? {};
     this.#loading = undefined;
     steps?.return?.();
+    this.#closeSnapshot();
+  }
+
+  #closeSnapshot(): void {
+    this.#snapshot?.close();
+    this.#snapshot = undefined;
+  }
+
+  /** Runs `read`, and returns true if it has completed. Otherwise it completes later, and then the delivery resumes. */
+  #hasRead(read: () => void): boolean {
+    const reading = this.sources.queue.withoutBlocking(read);
+    if (!(reading instanceof Promise)) return true;
+    this.#isReading = true;
+    this.sources.resumeAfter(reading.then(() => void (this.#isReading = false)));
+    return false;
   }
 
   /** Notifies the listener of this node's resignation and of a leader change, unless it has been notified already. */
@@ -108,23 +137,32 @@ export class ListenerProgress {
    * Delivers the next chunk below `highWatermark`, either batches or part of a snapshot. Stops when `shouldContinue` is false.
    */
   deliverChunk(highWatermark: Offset, shouldContinue: () => boolean): void {
-    if (this.#nextOffset >= highWatermark) return;
+    if (this.#nextOffset >= highWatermark || this.#isReading) return;
     if (this.#loading !== undefined) this.#takeSteps(this.#loading, STEPS.turn, shouldContinue);
     else if (!this.#beginSnapshot(highWatermark, shouldContinue)) this.#deliverBatches(highWatermark, shouldContinue);
-    if (shouldContinue() && !this.isLoading) this.listener.onDelivered(this.#nextOffset);
+    if (shouldContinue() && !this.isLoading && !this.#isReading) this.listener.onDelivered(this.#nextOffset);
   }
 
   /** Delivers the next chunk of what is known to be committed without a leader: a snapshot, and the log before `committed`. */
   replayChunk(committed: Offset, shouldContinue: () => boolean): void {
     const snapshotEnd = this.#loading?.end ?? this.#dueSnapshot()?.offset ?? ZERO_OFFSET;
     this.deliverChunk(maxOffset(committed, snapshotEnd), shouldContinue);
-    if (!shouldContinue() || this.isLoading || this.#nextOffset < committed) return;
+    if (!shouldContinue() || this.isLoading || this.#isReading || this.#nextOffset < committed) return;
     this.#isReplaying = false;
     if (this.#nextOffset > 0) this.listener.onLocalReplayDone?.();
   }
 
   #deliverBatches(highWatermark: Offset, shouldContinue: () => boolean): void {
-    for (const batch of this.sources.batches.next(this.#nextOffset, highWatermark)) {
+    const { log, batches } = this.sources;
+    const read = (): void => {
+      // Retention may pass the listener while the read waits for the disk.
+      if (shouldContinue() && this.#nextOffset >= log.startOffset())
+        this.#chunk = batches.next(this.#nextOffset, highWatermark);
+    };
+    if (this.#chunk.length === 0 && !this.#hasRead(read)) return;
+    const chunk = this.#chunk;
+    this.#chunk = [];
+    for (const batch of chunk) {
       if (!shouldContinue()) return;
       const { header } = batch.view;
       const steps = header.isControl
@@ -141,6 +179,7 @@ export class ListenerProgress {
   /** Returns the snapshot to deliver, if the listener is at offset 0 or before the log start offset. */
   #dueSnapshot(): OffsetAndEpoch | undefined {
     const { log, snapshots } = this.sources;
+    if (this.#snapshot !== undefined) return this.#snapshot.id;
     return this.#nextOffset === 0 || this.#nextOffset < log.startOffset() ? snapshots.latest : undefined;
   }
 
@@ -152,11 +191,14 @@ export class ListenerProgress {
       latest,
       highWatermark,
     });
-    const snapshot = this.sources.snapshots.load(latest);
+    this.#chunk = [];
+    const opened = (this.#snapshot ??= this.sources.snapshots.open(latest));
+    if (!this.#hasRead(opened.readAhead)) return true;
+    const snapshot = opened.load();
     const { id, timestamp } = snapshot;
     const steps = this.listener.onSnapshot(snapshot);
     this.#untold = { epoch: id.epoch, timestamp };
-    if (steps === undefined) this.#nextOffset = id.offset;
+    if (steps === undefined) this.#loaded(id.offset);
     else {
       this.#loading = { end: id.offset, steps: steps[Symbol.iterator]() };
       this.#takeSteps(this.#loading, STEPS.firstTurn, shouldContinue);
@@ -166,11 +208,15 @@ export class ListenerProgress {
 
   #takeSteps({ end, steps }: Loading, count: number, shouldContinue: () => boolean): void {
     for (let taken = 0; taken < count && shouldContinue(); taken++) {
-      if (steps.next().done !== true) continue;
-      this.#loading = undefined;
-      this.#nextOffset = end;
-      return;
+      if (this.#snapshot !== undefined && !this.#hasRead(this.#snapshot.readAhead)) return;
+      if (steps.next().done === true) return this.#loaded(end);
     }
+  }
+
+  #loaded(end: Offset): void {
+    this.#loading = undefined;
+    this.#nextOffset = end;
+    this.#closeSnapshot();
   }
 
   /**

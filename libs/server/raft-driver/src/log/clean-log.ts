@@ -38,7 +38,8 @@ export interface Cleaning {
 export async function cleanLog(cleaning: Cleaning): Promise<number> {
   const { log, snapshots, shouldContinue } = cleaning;
   let removed = 0;
-  for (let [oldest] = snapshots.ids; oldest !== undefined && shouldDelete(oldest, cleaning); [oldest] = snapshots.ids) {
+  for (let { oldest } = snapshots; oldest !== undefined; { oldest } = snapshots) {
+    if (!(await shouldDelete(oldest, cleaning))) break;
     const next = await intactSnapshotAfter(oldest, cleaning);
     if (next === undefined || !shouldContinue()) break;
     // A snapshot from the leader may have replaced it meanwhile.
@@ -66,19 +67,19 @@ async function intactSnapshotAfter(
   return undefined;
 }
 
-function shouldDelete(oldest: OffsetAndEpoch, { log, snapshots, retention, now }: Cleaning): boolean {
+async function shouldDelete(oldest: OffsetAndEpoch, { log, snapshots, retention, now }: Cleaning): Promise<boolean> {
   const { bytes, ms } = retention;
   if (snapshots.ids.length < 2) return false;
-  if (ms !== undefined && now - writtenAt(oldest, snapshots) > ms) return true;
+  if (ms !== undefined && now - (await writtenAt(oldest, snapshots)) > ms) return true;
   if (bytes === undefined) return false;
   const snapshotBytes = snapshots.ids.reduce((sum, id) => sum + (snapshots.size(id) ?? 0), 0);
   return log.sizeInBytes + snapshotBytes > bytes;
 }
 
 /** Returns a snapshot's timestamp, or -Infinity if the snapshot is unreadable. */
-function writtenAt(id: OffsetAndEpoch, snapshots: SnapshotStore): number {
+async function writtenAt(id: OffsetAndEpoch, snapshots: SnapshotStore): Promise<number> {
   try {
-    return snapshots.head(id).timestamp;
+    return (await snapshots.readHead(id))?.timestamp ?? -Infinity;
   } catch (error) {
     if (error instanceof UnusableSnapshot) return -Infinity;
     throw error;

@@ -1,5 +1,5 @@
 import { crc32c } from '@milena/bytes';
-import { readTextFile, replaceFile } from '@milena/log-store';
+import { readTextFile, replaceFile, type PartitionLog } from '@milena/log-store';
 import { ZERO_OFFSET } from '@milena/model';
 import type { Disk, Logger } from '@milena/platform';
 import type { FetchResponse, RaftLog } from '@milena/raft';
@@ -11,9 +11,8 @@ const LOG_ID_FILE = 'log-id';
 export interface LogIdOptions {
   readonly disk: Disk;
   readonly logger: Logger;
-  /** The metadata log's directory. */
-  readonly dir: string;
-  readonly log: Pick<RaftLog, 'startOffset' | 'endOffset' | 'read'>;
+  readonly log: Pick<PartitionLog, 'dir' | 'logStartOffset' | 'logEndOffset'>;
+  readonly read: RaftLog['read'];
 }
 
 /**
@@ -23,10 +22,12 @@ export interface LogIdOptions {
  */
 export class LogId {
   #committed: number | undefined;
+  /** The timestamp of the log's first batch, which may be uncommitted. */
+  #first: number | undefined;
   #written: Promise<void> = Promise.resolve();
 
   constructor(private readonly options: LogIdOptions) {
-    this.#committed = readLogId(options.disk, options.dir);
+    this.#committed = readLogId(options.disk, options.log.dir);
   }
 
   /** The id, once the first batch is known to be committed. */
@@ -34,9 +35,20 @@ export class LogId {
     return this.#committed;
   }
 
+  /**
+   * Call at startup and after each change of the log. The first batch is then read during the startup, or while it is still
+   * in the write buffer.
+   */
+  logChanged(): void {
+    const { log, read } = this.options;
+    if (this.#committed !== undefined) return;
+    if (log.logStartOffset > 0 || log.logEndOffset === 0) this.#first = undefined;
+    else this.#first ??= [...batchesOf(read(ZERO_OFFSET, 1))][0]?.header.maxTimestamp;
+  }
+
   /** Adds the id to a response. A new quorum reports it before its first commit, when it already serves fetches. */
   addTo(response: FetchResponse): FetchResponse {
-    const logId = this.#committed ?? this.#firstTimestamp();
+    const logId = this.#committed ?? this.#first;
     return logId === undefined ? response : { ...response, logId };
   }
 
@@ -52,7 +64,7 @@ export class LogId {
 
   /** Call when the high watermark is above 0. */
   firstBatchCommitted(): void {
-    this.#remember(this.#committed ?? this.#firstTimestamp());
+    this.#remember(this.#first);
   }
 
   /** Resolves when no write is in progress. */
@@ -60,18 +72,11 @@ export class LogId {
     return this.#written;
   }
 
-  #firstTimestamp(): number | undefined {
-    const { log } = this.options;
-    if (log.startOffset() > 0 || log.endOffset() === 0) return undefined;
-    const [first] = batchesOf(log.read(ZERO_OFFSET, 1));
-    return first?.header.maxTimestamp;
-  }
-
   #remember(id: number | undefined): void {
     if (id === undefined || this.#committed !== undefined) return;
-    const { disk, dir, logger } = this.options;
+    const { disk, log, logger } = this.options;
     this.#committed = id;
-    this.#written = writeLogId(disk, dir, id).catch((error: unknown) =>
+    this.#written = writeLogId(disk, log.dir, id).catch((error: unknown) =>
       logger.warn('failed to write the id of the metadata log; the next start learns it again', { error }),
     );
   }

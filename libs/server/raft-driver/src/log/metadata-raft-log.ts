@@ -50,7 +50,7 @@ export function createMetadataRaftLog(
       return snapshots.read(id, position, maxBytes);
     },
     snapshotVoters(id) {
-      const { quorum } = snapshots.head(id);
+      const { quorum } = snapshots.loadedHead(id);
       return quorum === undefined ? undefined : voterSet(quorum.voters);
     },
     recoveries: () => snapshots.recoveries,

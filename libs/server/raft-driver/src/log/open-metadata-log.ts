@@ -8,7 +8,7 @@ import {
   type OffsetAndEpoch,
   ZERO_OFFSET,
 } from '@milena/model';
-import type { Platform } from '@milena/platform';
+import type { DiskQueue, Platform } from '@milena/platform';
 import { continuesSnapshot } from '@milena/raft';
 import type { CommittedMark } from './committed-mark';
 import { createMetadataRaftLog } from './metadata-raft-log';
@@ -23,6 +23,8 @@ const CORRUPT_MARK = 'both copies of the committed mark are corrupt, so the comm
 
 export interface OpenMetadataLogOptions {
   readonly platform: Platform;
+  /** The queue of the platform's disk. It has not started. */
+  readonly queue: DiskQueue;
   /** The metadata log's directory. */
   readonly dir: string;
   readonly logConfig: Partial<LogConfig> | undefined;
@@ -52,9 +54,9 @@ export interface OpenedMetadataLog {
  * readable instead and describes the loss in `lost`.
  */
 export async function openMetadataLog(options: OpenMetadataLogOptions): Promise<OpenedMetadataLog> {
-  const { platform, dir, mark } = options;
+  const { platform, queue, dir, mark } = options;
   const { disk, clock, timers, logger } = platform;
-  const snapshots = new SnapshotStore({ disk, clock, timers, dir });
+  const snapshots = new SnapshotStore({ disk, queue, clock, timers, dir });
   const corrupt = await findCorruptSnapshots(snapshots);
   if (mark?.isCorrupt === true && !options.mayFetchAgain) throw new UnusableMetadataLog(mark.path, CORRUPT_MARK);
   const isInRepair = mark !== undefined && isRepairPending(disk, dir);
@@ -83,7 +85,7 @@ export async function openMetadataLog(options: OpenMetadataLogOptions): Promise<
   const hiddenLoss = hidesLoss(log, mark, usable) ? lostRecords(log, mark, isInRepair) : undefined;
   if (hiddenLoss !== undefined) await beginPendingRepair(disk, dir);
   snapshots.removeWhere((id) => corrupt.has(id) || isPrefixLost);
-  snapshots.loadRecoveries();
+  await snapshots.loadLatestHead();
   const raftLog = createMetadataRaftLog(log, snapshots);
   const { latest } = snapshots;
   const start = isPrefixLost
@@ -129,11 +131,12 @@ async function findCorruptSnapshots(snapshots: SnapshotStore): Promise<ReadonlyM
 }
 
 function openLog(options: OpenMetadataLogOptions, snapshots: readonly OffsetAndEpoch[]): PartitionLog {
-  const { platform, dir, logConfig, mark, mayFetchAgain } = options;
+  const { platform, queue, dir, logConfig, mark, mayFetchAgain } = options;
   const { disk, clock, logger } = platform;
   const mustKeep = mayFetchAgain ? ZERO_OFFSET : (mark?.offset ?? ZERO_OFFSET);
   return openPartitionLog({
     disk,
+    queue,
     clock,
     logger,
     dir,

@@ -7,7 +7,7 @@ import {
 } from '@milena/cluster-protocol';
 import { awaitFetch, type PartitionLog } from '@milena/log-store';
 import { failure, offset, success, timestampMs, type Offset, type Result } from '@milena/model';
-import { DiskError, type ServiceHost } from '@milena/platform';
+import { DiskError, type DiskQueue, type ServiceHost } from '@milena/platform';
 import type { SnapshotStore } from '../snapshots/snapshot-store';
 
 /** Size of one read. A larger batch is read in one piece. */
@@ -16,6 +16,7 @@ const READ_BYTES_MAX = 256 * 1024;
 /** The storage of a running voter. */
 export interface CommittedStorage {
   readonly nodeId: number;
+  readonly queue: DiskQueue;
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;
   readonly highWatermark: Offset;
@@ -55,11 +56,14 @@ export function serveHistory(host: ServiceHost, storage: () => CommittedStorage 
     if (from < log.logStartOffset) return notRetained(log.logStartOffset);
     return read.ok ? success(read.value.records) : read;
   });
-  serve(readHistorySnapshotRpc, ({ id, position }, { snapshots, nodeId }) => {
+  serve(readHistorySnapshotRpc, async ({ id, position }, { queue, snapshots, nodeId }) => {
     const name = `the snapshot at offset ${id.offset}`;
-    if (!snapshots.has(id)) return failure('SNAPSHOT_NOT_FOUND', `controller ${nodeId} does not have ${name}; retry`);
     try {
-      return success({ chunk: snapshots.read(id, position, READ_BYTES_MAX), nodeId });
+      return await queue.withoutBlocking(() =>
+        snapshots.has(id)
+          ? success({ chunk: snapshots.read(id, position, READ_BYTES_MAX), nodeId })
+          : failure('SNAPSHOT_NOT_FOUND', `controller ${nodeId} does not have ${name}; retry`),
+      );
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       return failure('KAFKA_STORAGE_ERROR', `controller ${nodeId} failed to read ${name}: ${error.code}`);

@@ -3,6 +3,8 @@ import { metadataDir } from '../storage/format-storage';
 import { DriverCluster } from '../testing/driver-cluster';
 
 const DIR = metadataDir('/data');
+/** A write buffer would serve the intact bytes. */
+const UNBUFFERED = { writesInline: true };
 
 /** Flips a bit in the latest snapshot of a running node. */
 function rot(cluster: DriverCluster, nodeId: number): void {
@@ -25,7 +27,13 @@ function recordingLogger(rejections: string[]): Logger {
  */
 async function behind(voters: readonly number[], behindId: number, logger?: Logger): Promise<DriverCluster> {
   const retention = { bytes: 1, ms: undefined };
-  const cluster = await DriverCluster.start({ voters, segmentBytes: 256, retention, ...(logger && { logger }) });
+  const cluster = await DriverCluster.start({
+    ...UNBUFFERED,
+    voters,
+    segmentBytes: 256,
+    retention,
+    ...(logger && { logger }),
+  });
   await cluster.activeWithin(5000);
   await cluster.commit('first');
   if (cluster.running.has(behindId)) cluster.kill(behindId);

@@ -1,6 +1,6 @@
 import type { PartitionLog } from '@milena/log-store';
 import { failure, type OffsetAndEpoch, type Result } from '@milena/model';
-import { BackgroundTask, type Platform } from '@milena/platform';
+import { BackgroundTask, type DiskQueue, type Platform } from '@milena/platform';
 import type { Raft } from '@milena/raft';
 import { cleanLog, type MetadataRetention } from '../log/clean-log';
 import { QuorumStability } from '../quorum-stability';
@@ -10,6 +10,7 @@ import { verifySnapshot } from './verify-snapshot';
 
 export interface SnapshotManagerOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger' | 'meter'>;
+  readonly queue: DiskQueue;
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;
   readonly raft: Pick<Raft, 'highWatermark' | 'votersAt' | 'leadership'>;

@@ -22,6 +22,11 @@ export function partialSnapshotFileName(id: OffsetAndEpoch, origin: 'made' | 're
   return snapshotFileName(id).replace('.', `-${origin === 'made' ? 1 : 2}.`) + '.part';
 }
 
+/** Whether `path` is the temporary name of a snapshot that this node is writing. */
+export function isMadeSnapshot(path: string): boolean {
+  return path.endsWith('-1.checkpoint.part');
+}
+
 /** Parses a snapshot file name, including the names that Kafka creates; undefined for any other file. */
 export function parseSnapshotFileName(name: string): SnapshotFileName | undefined {
   const match = NAME.exec(name);

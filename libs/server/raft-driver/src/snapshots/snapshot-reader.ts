@@ -1,4 +1,4 @@
-import { MalformedInput } from '@milena/bytes';
+import { MalformedInput, unlessMalformed } from '@milena/bytes';
 import type { OffsetAndEpoch, TimestampMs } from '@milena/model';
 import type { Disk, DiskFile } from '@milena/platform';
 import type { QuorumRecovery } from '@milena/raft';
@@ -28,79 +28,121 @@ export interface SnapshotHead {
   readonly recoveries: readonly QuorumRecovery[];
 }
 
-/**
- * Reads the batches of a snapshot in Kafka's format. Validates the CRCs, that offsets start at 0 and have no gaps, the
- * epoch (which no CRC covers), and that the header comes first and the footer last. A batch is valid until the next one
- * is read. Throws UnusableSnapshot.
- */
+/** An open snapshot file in Kafka's format. It can still be read after it was deleted. */
+export class SnapshotReader {
+  readonly #file: DiskFile;
+  readonly #size: number;
+  /** The bytes that were last read, and their position in the file. */
+  #window: { readonly start: number; readonly bytes: Buffer } = { start: 0, bytes: Buffer.alloc(0) };
+  /** The position of the batch that `batches` yields next. */
+  #position = 0;
+
+  constructor(
+    disk: Disk,
+    private readonly path: string,
+    private readonly epoch: number,
+  ) {
+    this.#file = disk.open(path, { readOnly: true });
+    this.#size = this.#file.size();
+  }
+
+  /**
+   * Reads what `batches` needs up to and including its next data batch, so that it then needs no I/O. Repeatable, for
+   * `DiskQueue.withoutBlocking`.
+   */
+  readAhead(): void {
+    // `batches` reports a corrupt batch when it gets there.
+    unlessMalformed(() => {
+      for (let at = this.#position; at < this.#size;) {
+        const { header } = this.#batchAt(at);
+        if (!header.isControl) return;
+        at += header.sizeInBytes;
+      }
+    });
+  }
+
+  /** Reads only the first batch. Throws UnusableSnapshot. */
+  head(): SnapshotHead {
+    for (const view of this.batches()) return headOf(view);
+    throw new UnusableSnapshot(this.path, 'it is empty');
+  }
+
+  /**
+   * Reads the batches from the start. Validates the CRCs, that offsets start at 0 and have no gaps, the epoch (which no
+   * CRC covers), and that the header comes first and the footer last. A batch is valid until the next one is read. Throws
+   * UnusableSnapshot.
+   */
+  *batches(): Generator<BatchView, void, undefined> {
+    try {
+      let expected = 0;
+      let isEnded = false;
+      for (this.#position = 0; this.#position < this.#size;) {
+        const view = this.#batchAt(this.#position);
+        const { header, bytes } = view;
+        if (!verifyCrc(bytes)) throw new MalformedInput(`the batch at offset ${header.baseOffset} fails its CRC`);
+        if (header.baseOffset !== expected || isEnded)
+          throw new MalformedInput('its batch offsets are not consecutive, or a batch follows the footer');
+        if (header.partitionLeaderEpoch !== this.epoch) {
+          throw new MalformedInput(
+            `the batch at offset ${header.baseOffset} has the wrong epoch ${header.partitionLeaderEpoch}`,
+          );
+        }
+        if (expected === 0) headOf(view);
+        expected = header.nextOffset;
+        isEnded = header.isControl && hasFooter(bytes);
+        this.#position += header.sizeInBytes;
+        yield view;
+      }
+      if (!isEnded) throw new MalformedInput('it has no footer');
+    } catch (cause) {
+      if (!(cause instanceof MalformedInput)) throw cause;
+      throw new UnusableSnapshot(this.path, cause.message, { cause });
+    } finally {
+      this.#position = 0;
+    }
+  }
+
+  close(): void {
+    this.#file.close();
+  }
+
+  #batchAt(at: number): BatchView {
+    const header = readBatchHeader(this.#bytesAt(at, BATCH_HEADER_BYTES));
+    if (at + header.sizeInBytes > this.#size)
+      throw new MalformedInput(`it is truncated in the batch at position ${at}`);
+    return { header, bytes: this.#bytesAt(at, header.sizeInBytes) };
+  }
+
+  /** Returns `count` bytes, or as many as the file has. A new window also covers the bytes from `#position` to `at`. */
+  #bytesAt(at: number, count: number): Buffer {
+    const end = Math.min(at + count, this.#size);
+    const start = this.#position;
+    if (start < this.#window.start || end > this.#window.start + this.#window.bytes.length) {
+      const fresh = Buffer.allocUnsafe(Math.min(this.#size - start, Math.max(end - start, WINDOW_BYTES)));
+      this.#window = { start, bytes: fresh.subarray(0, this.#file.pread(fresh, start)) };
+    }
+    return this.#window.bytes.subarray(at - this.#window.start, end - this.#window.start);
+  }
+}
+
+/** Reads the batches of a snapshot file; see `SnapshotReader.batches`. */
 export function* snapshotBatches(
   disk: Disk,
   path: string,
   { epoch }: Pick<OffsetAndEpoch, 'epoch'>,
 ): Generator<BatchView, void, undefined> {
-  const file = disk.open(path, { readOnly: true });
+  const reader = new SnapshotReader(disk, path, epoch);
   try {
-    let expected = 0;
-    let isEnded = false;
-    for (const view of storedBatches(file)) {
-      const { header, bytes } = view;
-      if (!verifyCrc(bytes)) throw new MalformedInput(`the batch at offset ${header.baseOffset} fails its CRC`);
-      if (header.baseOffset !== expected || isEnded)
-        throw new MalformedInput('its batch offsets are not consecutive, or a batch follows the footer');
-      if (header.partitionLeaderEpoch !== epoch) {
-        throw new MalformedInput(
-          `the batch at offset ${header.baseOffset} has the wrong epoch ${header.partitionLeaderEpoch}`,
-        );
-      }
-      if (expected === 0) headOf(view);
-      expected = header.nextOffset;
-      isEnded = header.isControl && hasFooter(bytes);
-      yield view;
-    }
-    if (!isEnded) throw new MalformedInput('it has no footer');
-  } catch (cause) {
-    if (!(cause instanceof MalformedInput)) throw cause;
-    throw new UnusableSnapshot(path, cause.message, { cause });
+    yield* reader.batches();
   } finally {
-    file.close();
+    reader.close();
   }
 }
 
-/** Reads only the first batch of a snapshot. Throws UnusableSnapshot. */
+/** Reads only the first batch of a snapshot file. Throws UnusableSnapshot. */
 export function readSnapshotHead(disk: Disk, path: string, id: OffsetAndEpoch): SnapshotHead {
   for (const view of snapshotBatches(disk, path, id)) return headOf(view);
   throw new UnusableSnapshot(path, 'it is empty');
-}
-
-function* storedBatches(file: DiskFile): Generator<BatchView, void, undefined> {
-  const size = file.size();
-  let window: Buffer = Buffer.alloc(0);
-  let start = 0;
-  for (let position = 0; position < size;) {
-    window = grow(file, window, { start, position, count: BATCH_HEADER_BYTES });
-    start = position;
-    const header = readBatchHeader(window);
-    if (position + header.sizeInBytes > size)
-      throw new MalformedInput(`it is truncated in the batch at position ${position}`);
-    window = grow(file, window, { start, position, count: header.sizeInBytes });
-    yield { header, bytes: window.subarray(0, header.sizeInBytes) };
-    position += header.sizeInBytes;
-  }
-}
-
-/**
- * Returns the bytes from `position` on, at least `count` if the file has them. Reuses `window`, which begins at
- * `start`.
- */
-function grow(
-  file: DiskFile,
-  window: Buffer,
-  { start, position, count }: { readonly start: number; readonly position: number; readonly count: number },
-): Buffer {
-  const rest = window.subarray(Math.min(position - start, window.length));
-  if (rest.length >= count) return rest;
-  const fresh = Buffer.allocUnsafe(Math.min(file.size() - position, Math.max(count, WINDOW_BYTES)));
-  return fresh.subarray(0, file.pread(fresh, position));
 }
 
 function headOf({ header, bytes }: BatchView): SnapshotHead {

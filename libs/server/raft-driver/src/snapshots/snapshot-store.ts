@@ -1,16 +1,25 @@
 import { invariant, type Offset, type OffsetAndEpoch } from '@milena/model';
-import { TimeSlicer, type Clock, type Disk, type DiskFile, type Timers } from '@milena/platform';
+import { TimeSlicer, type Clock, type Disk, type DiskFile, type DiskQueue, type Timers } from '@milena/platform';
 import type { QuorumRecovery } from '@milena/raft';
 import { type BatchView, decodeRecords } from '@milena/record-batch';
 import type { MetadataSnapshot } from '../metadata-log';
 import { isSameSnapshot, parseSnapshotFileName, partialSnapshotFileName, snapshotFileName } from './snapshot-name';
-import { readSnapshotHead, snapshotBatches, type SnapshotHead } from './snapshot-reader';
+import { readSnapshotHead, SnapshotReader, type SnapshotHead } from './snapshot-reader';
 import { SnapshotWriter } from './snapshot-writer';
 
 /** Pause between two time slices of writing a snapshot, to leave the CPU to more urgent work. Milliseconds. */
 const PAUSE_MS = 4;
 /** Interval at which a paused snapshot checks whether it may resume. Milliseconds. */
 const RECHECK_MS = 50;
+/** The share of the write buffer from which a snapshot waits for the disk. The rest is for the log. */
+const BUFFER_SHARE = 1 / 4;
+
+/** A snapshot that is open for delivery to a listener. */
+export interface OpenSnapshot extends Pick<SnapshotReader, 'readAhead' | 'close'> {
+  readonly id: OffsetAndEpoch;
+  /** Both this method and `batches` throw UnusableSnapshot. */
+  load(): MetadataSnapshot;
+}
 
 /** Callbacks that abort or pause a snapshot while it is being written. */
 export interface SnapshotThrottle {
@@ -22,6 +31,7 @@ export interface SnapshotThrottle {
 
 export interface SnapshotStoreOptions {
   readonly disk: Disk;
+  readonly queue: DiskQueue;
   readonly clock: Clock;
   readonly timers: Timers;
   /** The metadata log's directory. */
@@ -42,7 +52,7 @@ interface Receiving {
 export class SnapshotStore {
   #ids: OffsetAndEpoch[];
   #receiving: Receiving | undefined;
-  #recoveries: readonly QuorumRecovery[] = [];
+  #loaded: { readonly id: OffsetAndEpoch; readonly head: SnapshotHead } | undefined;
 
   /** Lists the snapshots in the directory, and deletes partial files and files marked as deleted. */
   constructor(private readonly options: SnapshotStoreOptions) {
@@ -69,14 +79,23 @@ export class SnapshotStore {
     return this.#ids[0];
   }
 
-  /** The quorum recoveries of the latest snapshot, as of the last call of `loadRecoveries`. */
+  /** The quorum recoveries of the latest snapshot, as of the last call of `loadLatestHead`. */
   get recoveries(): readonly QuorumRecovery[] {
-    return this.#recoveries;
+    return this.#loaded?.head.recoveries ?? [];
   }
 
-  /** Reads the recoveries of the latest snapshot, which must have been verified. They then outlast its corruption. */
-  loadRecoveries(): void {
-    this.#recoveries = this.latest === undefined ? [] : this.head(this.latest).recoveries;
+  /** Reads the head of the latest snapshot, which must have been verified. The head then outlasts its corruption. */
+  async loadLatestHead(): Promise<void> {
+    const id = this.latest;
+    const head = id && (await this.readHead(id));
+    this.#loaded = id && head && { id, head };
+  }
+
+  /** Returns the head that `loadLatestHead` has read for the snapshot `id`. */
+  loadedHead(id: OffsetAndEpoch): SnapshotHead {
+    const loaded = this.#loaded;
+    invariant(loaded !== undefined && isSameSnapshot(loaded.id, id), 'the head of the snapshot must be loaded', { id });
+    return loaded.head;
   }
 
   pathOf(id: OffsetAndEpoch): string {
@@ -92,6 +111,7 @@ export class SnapshotStore {
     return this.has(id) ? this.#withFile(id, (file) => file.size()) : undefined;
   }
 
+  /** Reads a chunk of a snapshot. It blocks unless it runs in `DiskQueue.withoutBlocking`. */
   read(id: OffsetAndEpoch, position: number, maxBytes: number): Buffer {
     return this.#withFile(id, (file) => {
       const bytes = Buffer.allocUnsafe(Math.min(maxBytes, Math.max(0, file.size() - position)));
@@ -99,16 +119,21 @@ export class SnapshotStore {
     });
   }
 
-  /** Reads the snapshot's first batch. Throws UnusableSnapshot. */
-  head(id: OffsetAndEpoch): SnapshotHead {
-    return readSnapshotHead(this.options.disk, this.pathOf(id), id);
+  /** Reads the snapshot's first batch; undefined if the snapshot is deleted first. Rejects with UnusableSnapshot. */
+  async readHead(id: OffsetAndEpoch): Promise<SnapshotHead | undefined> {
+    const { disk, queue } = this.options;
+    return queue.withoutBlocking(() => (this.has(id) ? readSnapshotHead(disk, this.pathOf(id), id) : undefined));
   }
 
-  /** Opens the snapshot for delivery to a listener. Both this method and `batches` throw UnusableSnapshot. */
-  load(id: OffsetAndEpoch): MetadataSnapshot {
-    const { disk } = this.options;
-    const path = this.pathOf(id);
-    return { id, timestamp: this.head(id).timestamp, batches: () => recordValues(snapshotBatches(disk, path, id)) };
+  /** Opens the snapshot for delivery to a listener. The caller closes it. */
+  open(id: OffsetAndEpoch): OpenSnapshot {
+    const reader = new SnapshotReader(this.options.disk, this.pathOf(id), id.epoch);
+    return {
+      id,
+      readAhead: () => reader.readAhead(),
+      load: () => ({ id, timestamp: reader.head().timestamp, batches: () => recordValues(reader.batches()) }),
+      close: () => reader.close(),
+    };
   }
 
   /** Verifies the entire snapshot, yielding to the event loop periodically. Rejects with UnusableSnapshot. */
@@ -172,7 +197,7 @@ export class SnapshotStore {
     snapshot: { readonly id: OffsetAndEpoch; readonly head: SnapshotHead; readonly records: Iterable<Uint8Array> },
     { shouldContinue, shouldWait }: SnapshotThrottle,
   ): Promise<boolean> {
-    const { disk, clock } = this.options;
+    const { disk, queue, clock } = this.options;
     const { id, head } = snapshot;
     const path = this.#pathOfMade(id);
     const slicer = new TimeSlicer(this.options);
@@ -182,7 +207,7 @@ export class SnapshotStore {
       writer.begin(head);
       for (const record of snapshot.records) {
         writer.append(record);
-        if (writer.isSyncDue) await writer.sync();
+        if (writer.isSyncDue || queue.queuedBytes >= queue.bytesMax * BUFFER_SHARE) await writer.sync();
         if (slicer.isDue()) {
           await slicer.pause(PAUSE_MS);
           while (shouldWait() && shouldContinue()) await slicer.pause(RECHECK_MS);
@@ -194,7 +219,7 @@ export class SnapshotStore {
       return isComplete;
     } finally {
       writer.close();
-      if (!isComplete) disk.removeFile(path);
+      if (!isComplete && queue.failure === undefined) disk.removeFile(path);
     }
   }
 
@@ -228,8 +253,15 @@ export class SnapshotStore {
 
   async #checkFile(id: OffsetAndEpoch, path: string): Promise<void> {
     const slicer = new TimeSlicer(this.options);
-    for (const { header } of snapshotBatches(this.options.disk, path, id)) {
-      if (header.sizeInBytes > 0 && slicer.isDue()) await slicer.pause();
+    const reader = new SnapshotReader(this.options.disk, path, id.epoch);
+    try {
+      const batches = reader.batches();
+      do {
+        if (slicer.isDue()) await slicer.pause();
+        await this.options.queue.withoutBlocking(() => reader.readAhead());
+      } while (batches.next().done !== true);
+    } finally {
+      reader.close();
     }
   }
 

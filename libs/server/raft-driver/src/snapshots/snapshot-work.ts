@@ -1,10 +1,11 @@
 import type { PartitionLog } from '@milena/log-store';
 import { addOffset, failure, type OffsetAndEpoch, type Result, success, type TimestampMs } from '@milena/model';
-import { type Clock, DiskError, type Logger } from '@milena/platform';
+import { type Clock, DiskError, type DiskQueue, type Logger } from '@milena/platform';
 import { checkNewSnapshot, type RaftLog, type Raft } from '@milena/raft';
 import { readBatchHeader } from '@milena/record-batch';
 import { createMetadataRaftBatches, voterEntry } from '../log/metadata-raft-batches';
 import { createMetadataRaftLog } from '../log/metadata-raft-log';
+import type { SnapshotHead } from './snapshot-reader';
 import type { SnapshotStore } from './snapshot-store';
 import { UnusableSnapshot } from './unusable-snapshot';
 
@@ -32,7 +33,7 @@ export async function installSnapshot(
     });
     return false;
   }
-  snapshots.loadRecoveries();
+  await snapshots.loadLatestHead();
   log.truncateFullyAndStartAt(id.offset);
   await log.flush();
   snapshots.removeBefore(id.offset);
@@ -40,14 +41,17 @@ export async function installSnapshot(
   return true;
 }
 
+interface SnapshotSource {
+  readonly queue: DiskQueue;
+  readonly log: PartitionLog;
+  readonly snapshots: SnapshotStore;
+  readonly raft: Pick<Raft, 'highWatermark' | 'votersAt'>;
+  readonly platform: { readonly clock: Clock; readonly logger: Logger };
+}
+
 /** Implements MetadataLog.createSnapshot. The caller ensures that no other snapshot is being written. */
 export async function makeSnapshot(
-  on: {
-    readonly log: PartitionLog;
-    readonly snapshots: SnapshotStore;
-    readonly raft: Pick<Raft, 'highWatermark' | 'votersAt'>;
-    readonly platform: { readonly clock: Clock; readonly logger: Logger };
-  },
+  on: SnapshotSource,
   wanted: {
     readonly id: OffsetAndEpoch;
     readonly records: Iterable<Uint8Array>;
@@ -56,19 +60,11 @@ export async function makeSnapshot(
     onFatal(error: unknown): void;
   },
 ): Promise<Result<void>> {
-  const { log, snapshots, raft, platform } = on;
+  const { queue, log, snapshots, platform } = on;
   const { id, records, shouldContinue, shouldWait, onFatal } = wanted;
-  const raftLog = createMetadataRaftLog(log, snapshots);
-  const batches = createMetadataRaftBatches(platform.clock);
-  const checked = checkNewSnapshot({ log: raftLog, batches, highWatermark: raft.highWatermark }, id);
-  if (!checked.ok) return checked;
-  const written = raft.votersAt(id.offset);
-  const quorum =
-    written === undefined
-      ? undefined
-      : { kraftVersion: written.kraftVersion, voters: written.voters.voters.map(voterEntry) };
-  const head = { timestamp: timestampBefore(raftLog, id), quorum, recoveries: snapshots.recoveries };
-  const snapshot = { id, records, head };
+  const head = await queue.withoutBlocking(() => newHead(on, id));
+  if (!head.ok) return head;
+  const snapshot = { id, records, head: head.value };
   const isNewest = (): boolean => shouldContinue() && (snapshots.latest?.offset ?? 0) < id.offset;
   try {
     if (!(await snapshots.make(snapshot, { shouldContinue: isNewest, shouldWait }))) {
@@ -98,6 +94,20 @@ export async function makeSnapshot(
   }
   snapshots.removeBefore(log.logStartOffset);
   return success(undefined);
+}
+
+/** Validates the id of a new snapshot against the log, and returns the content of its first batch. */
+function newHead({ log, snapshots, raft, platform }: SnapshotSource, id: OffsetAndEpoch): Result<SnapshotHead> {
+  const raftLog = createMetadataRaftLog(log, snapshots);
+  const batches = createMetadataRaftBatches(platform.clock);
+  const checked = checkNewSnapshot({ log: raftLog, batches, highWatermark: raft.highWatermark }, id);
+  if (!checked.ok) return checked;
+  const written = raft.votersAt(id.offset);
+  const quorum =
+    written === undefined
+      ? undefined
+      : { kraftVersion: written.kraftVersion, voters: written.voters.voters.map(voterEntry) };
+  return success({ timestamp: timestampBefore(raftLog, id), quorum, recoveries: snapshots.recoveries });
 }
 
 /** Returns the append time of the snapshot's last record. */

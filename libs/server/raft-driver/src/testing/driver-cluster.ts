@@ -9,10 +9,21 @@ import {
   type Result,
   timestampMs,
 } from '@milena/model';
-import { type ChannelFailure, type Logger, noMeter, noTracer, type Platform, silentLogger } from '@milena/platform';
+import {
+  type ChannelFailure,
+  createWriteBehindDisk,
+  type DiskQueue,
+  FilePool,
+  type Logger,
+  noMeter,
+  noTracer,
+  type Platform,
+  silentLogger,
+} from '@milena/platform';
 import {
   type CrashMode,
   createMemoryDisk,
+  createMemoryDiskWriter,
   createMemoryStateStores,
   createMemoryNetwork,
   createProcessTime,
@@ -53,7 +64,7 @@ export class RecordingListener implements MetadataLogListener {
   readonly lost: { readonly replicaId: number; readonly failure: ChannelFailure }[] = [];
 
   /** Replaces all recorded batches with the snapshot's content. */
-  onSnapshot({ id, batches }: MetadataSnapshot): void {
+  onSnapshot({ id, batches }: MetadataSnapshot): Iterable<void> | void {
     this.batches.length = 0;
     const baseOffset = offset(0);
     const lastOffset = addOffset(id.offset, -1);
@@ -126,6 +137,10 @@ export interface DriverClusterOptions {
   readonly retention?: Partial<MetadataRetention>;
   /** Disk space reserved for the log on each disk. Default: none. */
   readonly reserveBytes?: number;
+  /** Whether the nodes change their disks on the event loop, as without `Platform.writeBehind`. */
+  readonly writesInline?: boolean;
+  /** Replaces the size of the write buffer. */
+  readonly bufferBytes?: number;
   /** Called for every message that the network delivers. */
   readonly observe?: () => void;
 }
@@ -137,6 +152,10 @@ export class DriverCluster {
   readonly network: MemoryNetwork;
   readonly disks = new Map<number, MemoryDisk>();
   readonly running = new Map<number, DriverProcess>();
+  /** The write queue of each node's latest process. */
+  readonly queues = new Map<number, DiskQueue>();
+  /** The stack of each read for which the event loop of a started node has waited. */
+  readonly blockingReads: string[] = [];
   readonly #random: SeededRandom;
   #starts = 0;
 
@@ -176,13 +195,19 @@ export class DriverCluster {
     nodeId: number,
     bootstrapIds: readonly number[] = this.options.voters,
     clusterId = CLUSTER_ID,
+    listener?: RecordingListener,
   ): Promise<DriverProcess> {
     await this.#format(nodeId, undefined, clusterId);
-    return this.run(nodeId, 'observer', bootstrapIds);
+    return this.run(nodeId, 'observer', bootstrapIds, listener);
   }
 
   /** Starts a node on its existing disk. */
-  async run(nodeId: number, role: 'voter' | 'observer', bootstrapIds: readonly number[] = []): Promise<DriverProcess> {
+  async run(
+    nodeId: number,
+    role: 'voter' | 'observer',
+    bootstrapIds: readonly number[] = [],
+    listener = new RecordingListener(),
+  ): Promise<DriverProcess> {
     const network = this.network.join(hostOf(nodeId));
     const time = createProcessTime(this.time);
     const server = network.server(endpointOf(nodeId).port);
@@ -212,7 +237,6 @@ export class DriverCluster {
       reserveBytes: this.options.reserveBytes ?? 0,
       ...(this.options.retention === undefined ? {} : { retention: this.options.retention }),
     });
-    const listener = new RecordingListener();
     driver.subscribe(listener);
     if (role === 'voter') server.start();
     const running = { driver, listener, network, time, fatal };
@@ -299,7 +323,15 @@ export class DriverCluster {
     if (last === undefined) throw new Error(`node ${nodeId} received no event`);
     const id = { offset: addOffset(last.lastOffset, 1), epoch: last.epoch };
     const records = listener.values.map((value) => Buffer.from(value));
-    return { id, outcome: await this.time.resolve(driver.createSnapshot(id, records)) };
+    const outcome = await this.time.resolve(driver.createSnapshot(id, records));
+    await this.written(nodeId);
+    return { id, outcome };
+  }
+
+  /** Runs until the changes that a node has queued are on its disk. */
+  async written(nodeId: number): Promise<void> {
+    const drained = this.queues.get(nodeId)?.drained();
+    if (drained !== undefined) await this.time.resolve(drained);
   }
 
   /** Returns the names of the node's snapshot files, including partial ones, without the bootstrap checkpoint. */
@@ -334,7 +366,22 @@ export class DriverCluster {
       meter: noMeter,
       compressor: memoryCompressor,
     };
-    return { clock, timers, random, disk: this.disk(nodeId), stateStores: createMemoryStateStores(), ...outputs };
+    const disk = this.disk(nodeId);
+    const platform = { clock, timers, random, disk, stateStores: createMemoryStateStores(), ...outputs };
+    const writeBehind: Platform['writeBehind'] = ({ root, bufferBytes }) => {
+      const queued = createWriteBehindDisk({
+        ...platform,
+        root,
+        bufferBytes: this.options.bufferBytes ?? bufferBytes,
+        target: disk,
+        writer: createMemoryDiskWriter({ disk, timers }),
+        pool: new FilePool(1024),
+        onBlockingRead: (path) => this.blockingReads.push(new Error(path).stack ?? path),
+      });
+      this.queues.set(nodeId, queued.queue);
+      return queued;
+    };
+    return this.options.writesInline === true ? platform : { ...platform, writeBehind };
   }
 }
 
