@@ -75,6 +75,18 @@ tests:
         eval_time: 30m
         exp_samples: *only-bad
 
+  - name: MilenaLogDirectoryStalled
+    interval: 1m
+    input_series:
+      - series: milena_disk_stalled{job="milena-bad"}
+        values: 1x60
+      - series: milena_disk_stalled{job="milena-good"}
+        values: 0x60
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaLogDirectoryStalled",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
   - name: MilenaCertificateExpiresSoon
     interval: 1m
     input_series:

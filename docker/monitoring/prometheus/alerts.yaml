@@ -52,6 +52,14 @@ groups:
           summary: 'A log directory of {{ $labels.instance }} has failed.'
           runbook_url: docs/operate/troubleshooting.md#a-disk-is-full-or-has-failed
 
+      - alert: MilenaLogDirectoryStalled
+        expr: milena_disk_stalled == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Writes to {{ $labels.logDirectory }} of {{ $labels.instance }} are stalled.'
+          runbook_url: docs/operate/troubleshooting.md#a-disk-is-full-or-has-failed
+
       - alert: MilenaCertificateExpiresSoon
         expr: milena_certificate_expiry_timestamp_seconds{store="keystore"} - time() < 3 * 86400
         labels: { severity: critical }

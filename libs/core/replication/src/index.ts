@@ -9,6 +9,7 @@ export type {
   ReplicaFetchRequest,
   ReplicaFetchResponse,
   ReplicaFetchResult,
+  StalledReplica,
   TracedBatch,
 } from './replica-fetch';
 export type { ReplicaEpochEndRequest, ReplicaEpochEndResponse } from './epoch-end-query';

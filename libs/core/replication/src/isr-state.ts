@@ -11,7 +11,8 @@ export interface ProposedMember {
 
 /** An ISR change that the leader requests from the controller (AlterPartition, KIP-497). */
 export interface IsrProposal {
-  readonly kind: 'expand' | 'shrink';
+  /** `resign`: another member of `newIsr` is to become the leader. */
+  readonly kind: 'expand' | 'shrink' | 'resign';
   readonly leaderEpoch: number;
   /** The partition epoch that the change is based on. The controller rejects the change if its own is newer. */
   readonly partitionEpoch: number;

@@ -206,6 +206,7 @@ export class LeaderState {
   /** Whether the high watermark waits for this follower: a member of the maximal ISR, or just about to become one. */
   #counts(follower: ReplicaProgress, leaderEndOffset: Offset, nowMs: number): boolean {
     if (this.maximalIsr.includes(follower.replicaId)) return true;
+    if (follower.isStalled) return false;
     const { isEligible, lagTimeMaxMs } = this.#options;
     return (
       follower.isCaughtUp(leaderEndOffset, nowMs, lagTimeMaxMs) && isEligible(follower.replicaId, follower.brokerEpoch)
@@ -238,6 +239,32 @@ export class LeaderState {
       (id) => id === localId || this.#followers.get(id)?.isCaughtUp(leaderEndOffset, nowMs, lagTimeMaxMs) === true,
     );
     return retained.length === this.isr.length ? undefined : this.#isr.propose('shrink', this.#members(retained));
+  }
+
+  /** Proposes removing the stalled followers. Returns undefined if the ISR has none or a proposal is pending. */
+  proposeShrinkOfStalled(): IsrProposal | undefined {
+    const retained = this.#isrWithoutStalled();
+    return retained.length === this.isr.length ? undefined : this.#isr.propose('shrink', this.#members(retained));
+  }
+
+  /**
+   * Proposes that a follower becomes the leader, and that the stalled followers leave the ISR, so that none of them is
+   * elected. Returns undefined unless a follower remains, and all that remain have the records below `endOffset`.
+   */
+  proposeResignation(endOffset: Offset): IsrProposal | undefined {
+    const retained = this.#isrWithoutStalled();
+    const isReady = (id: number): boolean => (this.#followers.get(id)?.logEndOffset ?? endOffset) >= endOffset;
+    if (retained.length < 2 || !retained.every(isReady)) return undefined;
+    return this.#isr.propose('resign', this.#members(retained));
+  }
+
+  /** Whether the outcome of a proposal of `proposeResignation` is unknown. */
+  get isResignationPending(): boolean {
+    return this.#isr.pending?.kind === 'resign';
+  }
+
+  #isrWithoutStalled(): readonly number[] {
+    return this.isr.filter((id) => this.#followers.get(id)?.isStalled !== true);
   }
 
   #members(ids: readonly number[]): { brokerId: number; brokerEpoch: number }[] {

@@ -17,6 +17,9 @@ export interface ReplicaFetchPartition {
   readonly maxBytes: number;
 }
 
+/** A follower replica that does not fetch, because its log directory is stalled. */
+export type StalledReplica = Pick<ReplicaFetchPartition, 'topicId' | 'partition'>;
+
 /** A follower's fetch from one leader broker (KIP-903 for the broker epoch). */
 export interface ReplicaFetchRequest {
   readonly clusterId: Uuid;
@@ -31,6 +34,8 @@ export interface ReplicaFetchRequest {
    */
   readonly isIncremental: boolean;
   readonly partitions: readonly ReplicaFetchPartition[];
+  /** The replicas whose log directory is stalled. The leader drops their positions, and removes them from the ISR. */
+  readonly stalledReplicas?: readonly StalledReplica[] | undefined;
   /** W3C traceparents, not validated, of the follower's client spans for the `tracedBatches` of earlier responses. */
   readonly clientTraceparents?: readonly string[] | undefined;
 }

@@ -28,6 +28,7 @@ export class ReplicaProgress {
   #cleanOffset = ZERO_OFFSET;
   #localLogStartOffset: Offset | undefined;
   #brokerEpoch = -1;
+  #isStalled = false;
   #lastCaughtUpMs: number;
   #lastFetchMs = Number.NEGATIVE_INFINITY;
   #leaderEndAtLastFetch = Number.POSITIVE_INFINITY;
@@ -66,6 +67,16 @@ export class ReplicaProgress {
     return this.#brokerEpoch;
   }
 
+  /** Whether the follower has reported a stalled log directory, and has not fetched since. */
+  get isStalled(): boolean {
+    return this.#isStalled;
+  }
+
+  /** Records that the follower's log directory is stalled. */
+  stalled(): void {
+    this.#isStalled = true;
+  }
+
   /** Whether a read from `offset` is within the follower's log, as of its last fetch. */
   canServe(offset: Offset): boolean {
     return this.#logStartOffset <= offset && offset <= this.#logEndOffset;
@@ -78,6 +89,7 @@ export class ReplicaProgress {
     } else if (fetch.fetchOffset >= this.#leaderEndAtLastFetch) {
       this.#lastCaughtUpMs = Math.max(this.#lastCaughtUpMs, this.#lastFetchMs);
     }
+    this.#isStalled = false;
     this.#logEndOffset = fetch.fetchOffset;
     this.#logStartOffset = fetch.logStartOffset ?? 0;
     this.#cleanOffset = fetch.cleanOffset ?? ZERO_OFFSET;

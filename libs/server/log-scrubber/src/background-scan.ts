@@ -5,6 +5,7 @@ import type { CorruptionTracker } from './corruption-tracker';
 import { readScanCheckpoint, writeScanCheckpoint, type ScanProgress } from './scan-checkpoint';
 import { isOnline, type ScrubberContext } from './scrubber-context';
 
+const STALLED_RECHECK_MS = 60_000;
 /** A kill loses at most this much of a pass, plus the segment being scanned. */
 const CHECKPOINT_INTERVAL_MS = 60_000;
 /** Longest sleep between passes, so that a change of the wall clock is noticed. */
@@ -52,6 +53,8 @@ export class BackgroundScan {
   }
 
   #dueInMs(directory: BrokerDirectory): number {
+    // A pass over a stalled log directory would hold up the others.
+    if (directory.stall.isStalled) return STALLED_RECHECK_MS;
     const progress = this.#progress.get(directory);
     const nowMs = this.options.platform.clock.wallMs();
     if (progress === undefined || progress.last !== undefined || progress.beganMs > nowMs) return 0;

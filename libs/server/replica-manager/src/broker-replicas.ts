@@ -50,6 +50,7 @@ import { FollowerSessions } from './replication/follower-sessions';
 import type { ReplicaFetchers } from './replication/replica-fetchers';
 import { registerReplicaMetrics, type IsrChangeCounters } from './replication/replica-metrics';
 import { serveReplicas } from './replication/replica-service';
+import { StallMonitor } from './stall-monitor';
 import { ReplicationThrottles } from './throttle/replication-throttles';
 import type { ThrottleSide } from './replica/throttle-settings';
 import type { RemoteLogs } from './tiering/remote-logs';
@@ -119,6 +120,7 @@ export class BrokerReplicas implements ReplicaManager {
   readonly #fetchers: ReplicaFetchers;
   readonly #assignment: PartitionAssignment;
   readonly #maintenance: LogMaintenance;
+  readonly #stalls: StallMonitor;
   readonly #cleaner: LogCleaner;
   readonly #moves: ReplicaMoves;
   #hasMetadata = false;
@@ -166,6 +168,8 @@ export class BrokerReplicas implements ReplicaManager {
     this.#fetchers = createReplicaFetchers({ platform, config, connector, brokerEpoch, throttles, together });
     this.#assignment = this.#createAssignment();
     this.#maintenance = this.#createMaintenance();
+    const watched = { hosted: this.#hosted, directories: this.directories, fetchers: this.#fetchers };
+    this.#stalls = new StallMonitor({ ...shared, ...watched });
     const inForce = (): EffectiveServerConfig => layeredServerConfig(serverConfigLayers(image(), config));
     this.#cleaner = new LogCleaner({
       clock,
@@ -186,7 +190,11 @@ export class BrokerReplicas implements ReplicaManager {
       hosted: this.#hosted,
       bytesPerSecondMax: () => inForce().number('replica.alter.log.dirs.io.max.bytes.per.second') ?? Infinity,
       isCompacting: (partition) => this.#cleaner.isCompacting(partition),
-      onMoved: (partition) => this.#assignmentsManager?.enqueue(partition),
+      onMoved: (partition) => {
+        this.#assignmentsManager?.enqueue(partition);
+        // A replica that has left a stalled log directory must be fetched again.
+        this.#fetchers.positionChanged(partition);
+      },
       onDirectoryFailed: options.onDirectoryFailed,
     });
     this.logDirectories = createLogDirectories(this.directories, { hosted: this.#hosted, moves: this.#moves, image });
@@ -226,6 +234,7 @@ export class BrokerReplicas implements ReplicaManager {
       });
     }
     this.#maintenance.start();
+    this.#stalls.start();
     this.#cleaner.start();
     this.throughput.start();
   }
@@ -306,6 +315,7 @@ export class BrokerReplicas implements ReplicaManager {
   async stop(): Promise<void> {
     for (const directory of this.directories.all) directory.close();
     this.#maintenance.close();
+    this.#stalls.close();
     this.#assignment.close();
     this.throughput.close();
     const cleaned = this.#cleaner.close();
@@ -468,7 +478,7 @@ export class BrokerReplicas implements ReplicaManager {
       onFollowerDeletedRecords: () => this.#pendingDeletions.changed(partition),
       onProposal: (proposal) => {
         const isr = proposal.newIsr.map(({ brokerId }) => brokerId);
-        this.#isrChangeCounters[proposal.kind].add(1);
+        if (proposal.kind !== 'resign') this.#isrChangeCounters[proposal.kind].add(1);
         logger.info('proposing ISR change', { ...partition.topicPartition, kind: proposal.kind, isr });
         this.#sender.enqueue(partition, proposal);
       },

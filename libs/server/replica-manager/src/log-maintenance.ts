@@ -30,7 +30,7 @@ export class LogMaintenance {
   constructor(private readonly options: LogMaintenanceOptions) {
     const every = (intervalMs: number, name: string, run: () => void): BackgroundTask =>
       new BackgroundTask(options, { name, run, intervalMs });
-    // The run does not await the writes, so that a stalled disk does not stop the checkpoints of the disks before it.
+    // The run does not await the writes, so that a stalled disk does not delay the next run.
     const checkpoint = (): void => void this.checkpointHighWatermarks();
     this.#checkpoint = every(options.highWatermarkCheckpointMs, 'high-watermark-checkpoint', checkpoint);
     this.#retention = every(options.retentionCheckMs, 'log-retention', () => this.expire());
@@ -59,13 +59,15 @@ export class LogMaintenance {
     for (const { directory, topicPartition, highWatermark } of hosted.all()) {
       offsets.get(directory)?.push({ topicPartition, offset: highWatermark });
     }
-    for (const [{ logs, path }, ofDirectory] of offsets) {
+    // The writes run concurrently, so that a stalled disk does not stop the checkpoints of the others.
+    const writes = [...offsets].map(async ([{ logs, path }, ofDirectory]) => {
       try {
         await logs.checkpointHighWatermarks(ofDirectory);
       } catch (error) {
         logger.error('failed to checkpoint high watermarks; continuing with the previous checkpoint', { path, error });
       }
-    }
+    });
+    await Promise.all(writes);
   }
 
   /** Deletes the segments that exceed their retention limits, expires producer ids, and retries aborts. */

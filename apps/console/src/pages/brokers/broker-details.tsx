@@ -21,8 +21,9 @@ const DIRECTORY_COLUMNS: readonly Column<LogDirectory>[] = [
   { title: 'Path', kind: 'text', cell: ({ path }) => <code>{path}</code> },
   {
     title: 'State',
-    cell: ({ offline, cordoned }) => {
+    cell: ({ offline, stalled, cordoned }) => {
       if (offline) return <Badge tone="danger">Offline</Badge>;
+      if (stalled) return <Badge tone="danger">Stalled</Badge>;
       return cordoned ? <Badge tone="warning">Cordoned</Badge> : <Badge tone="success">Online</Badge>;
     },
   },

@@ -67,7 +67,7 @@ function addUsage(broker: MilenaCommand): void {
     .argument('[broker]', 'Broker id (default: all brokers)', nodeId);
   addListOptions(
     logDirs,
-    'broker_id, path, offline, cordoned, total_bytes, free_bytes, size_bytes, replica_count',
+    'broker_id, path, offline, stalled, cordoned, total_bytes, free_bytes, size_bytes, replica_count',
   ).action(async (id: number | undefined, options: ListOptions) => (await commands()).listLogDirectories(id, options));
   adminCommand(
     broker,

@@ -10,6 +10,9 @@ import { listRows } from '../list-rows';
 import { sizeCell } from '../size-cell';
 import { warnOfUnreachable } from '../warn-of-unreachable';
 
+/** The states of a log directory other than `online`, the most severe first. */
+const STATES = ['offline', 'stalled', 'cordoned'] as const;
+
 /** `milena broker log-dirs [broker]`. */
 export async function listLogDirectories(brokerId: number | undefined, options: ListOptions): Promise<void> {
   const parent = `brokers/${brokerId ?? '-'}`;
@@ -23,7 +26,7 @@ export async function listLogDirectories(brokerId: number | undefined, options: 
   await printMessages(options.output, LogDirectorySchema, directories, [
     { heading: 'BROKER', cell: (directory) => directory.brokerId },
     { heading: 'PATH', cell: ({ path }) => path },
-    { heading: 'STATE', cell: ({ offline, cordoned }) => (offline ? 'offline' : cordoned ? 'cordoned' : 'online') },
+    { heading: 'STATE', cell: (directory) => STATES.find((state) => directory[state]) ?? 'online' },
     { heading: 'REPLICAS', cell: ({ replicaCount }) => replicaCount },
     { heading: 'SIZE', cell: ({ sizeBytes }) => sizeCell(sizeBytes) },
     { heading: 'FREE', cell: ({ freeBytes }) => sizeCell(freeBytes) },

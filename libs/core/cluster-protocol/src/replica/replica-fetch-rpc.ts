@@ -7,6 +7,7 @@ import type {
   ReplicaFetchRequest,
   ReplicaFetchResponse,
   ReplicaFetchResult,
+  StalledReplica,
   TracedBatch,
 } from '@milena/replication';
 import { decodeMessage, uuidFromWire } from '../wire-values';
@@ -47,12 +48,14 @@ export const replicaFetchRpc = {
     writeTopics(writer, 7, request.partitions, writePosition);
     writer.natural(9, Number(request.isIncremental));
     for (const traceparent of request.clientTraceparents ?? []) writer.string(10, traceparent);
+    for (const replica of request.stalledReplicas ?? []) writeStalledReplica(writer, replica);
     return writer.finish();
   },
 
   decodeRequest(bytes: Uint8Array): ReplicaFetchRequest {
     const partitions: ReplicaFetchPartition[] = [];
     let traceparents: string[] | undefined;
+    let stalled: StalledReplica[] | undefined;
     const request: Mutable<ReplicaFetchRequest> = {
       clusterId: '',
       replicaId: 0,
@@ -62,6 +65,7 @@ export const replicaFetchRpc = {
       maxBytes: 0,
       isIncremental: false,
       partitions,
+      stalledReplicas: undefined,
       clientTraceparents: undefined,
     };
     for (const reader = FieldReader.of(bytes); reader.next();) {
@@ -76,8 +80,10 @@ export const replicaFetchRpc = {
         readTopic(reader.message(), (each, topicId) => partitions.push(readPosition(each, topicId)));
       else if (field === 9) request.isIncremental = reader.natural() !== 0;
       else if (field === 10) (traceparents ??= []).push(reader.string());
+      else if (field === 11) (stalled ??= []).push(readStalledReplica(reader.message()));
       else reader.skip();
     }
+    request.stalledReplicas = stalled;
     request.clientTraceparents = traceparents;
     return request;
   },
@@ -218,6 +224,24 @@ function readPosition(reader: FieldReader, topicId: Uuid): ReplicaFetchPartition
     else reader.skip();
   }
   return position;
+}
+
+function writeStalledReplica(writer: FieldWriter, { topicId, partition }: StalledReplica): void {
+  const start = writer.begin(11);
+  writer.string(1, topicId);
+  writer.natural(2, partition);
+  writer.end(start);
+}
+
+function readStalledReplica(reader: FieldReader): StalledReplica {
+  let id = '';
+  let partition = 0;
+  while (reader.next()) {
+    if (reader.field === 1) id = reader.string();
+    else if (reader.field === 2) partition = reader.natural();
+    else reader.skip();
+  }
+  return { topicId: uuidFromWire(id), partition };
 }
 
 function writeResult(writer: FieldWriter, result: ReplicaFetchResult): void {

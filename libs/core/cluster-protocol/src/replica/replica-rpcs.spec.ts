@@ -103,6 +103,7 @@ describe('the hand-written codec of replica fetches', () => {
       ...common,
       brokerEpoch: at(2),
       isIncremental: true,
+      stalledReplicas: [{ topicId: id, partition: 13 }],
       partitions: [
         {
           ...limits,
@@ -119,6 +120,7 @@ describe('the hand-written codec of replica fetches', () => {
       ...common,
       brokerEpoch: 2n,
       incremental: true,
+      stalledReplicas: [{ topicId: id, index: 13 }],
       topics: [
         {
           topicId: id,

@@ -32,7 +32,7 @@ export interface AlterPartitionProposal {
   readonly leaderRecoveryState: LeaderRecoveryState;
   /** The `min.insync.replicas` that the leader currently applies; 0 if it does not report one. */
   readonly minInsyncReplicas: number;
-  /** The leader has corrupt data. Another member of the ISR becomes leader if one can; the sender stays in the ISR. */
+  /** The leader has corrupt data or a stalled disk. Another ISR member becomes leader if one can; the sender stays in the ISR. */
   readonly resigns?: boolean;
 }
 

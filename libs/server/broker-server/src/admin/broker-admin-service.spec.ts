@@ -170,6 +170,7 @@ describe('BrokerAdminService: logs and configs', () => {
       isReady: true,
       hasFullLogDirectory: false,
       offlineLogDirectoryCount: 0,
+      stalledLogDirectories: [],
       strayDirectoryCount: 0,
       strayBytes: 0,
       supervisedIds: [],

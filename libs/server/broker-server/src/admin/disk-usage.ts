@@ -12,10 +12,11 @@ export function largestStrays(strays: readonly Plain<StrayDirectory>[]): readonl
 
 /** Summarizes the log directories and the stray directories for the cluster's health report. */
 export function diskHealth(directories: Pick<LogDirectories, 'condition'>, strays: readonly Plain<StrayDirectory>[]) {
-  const { isAnyFull, offlineCount } = directories.condition();
+  const { isAnyFull, offlineCount, stalled } = directories.condition();
   return {
     hasFullLogDirectory: isAnyFull,
     offlineLogDirectoryCount: offlineCount,
+    stalledLogDirectories: stalled.map(({ id, path }) => ({ id, path })),
     strayDirectoryCount: strays.length,
     strayBytes: strays.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
   };
@@ -23,10 +24,11 @@ export function diskHealth(directories: Pick<LogDirectories, 'condition'>, stray
 
 /** Returns the state and the space of every log directory. */
 export function logDirectoryUsage(directories: Pick<LogDirectories, 'describe'>): readonly Plain<LogDirectory>[] {
-  return directories.describe().map(({ path, space, isCordoned, replicas }) => ({
+  return directories.describe().map(({ path, space, isCordoned, isStalled, replicas }) => ({
     path,
     offline: space === undefined,
     cordoned: isCordoned === true,
+    stalled: isStalled === true,
     ...(space !== undefined && Number.isInteger(space.totalBytes + space.freeBytes) && space),
     sizeBytes: replicas.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, 0),
     replicaCount: replicas.length,

@@ -10,6 +10,7 @@ const FIELDS: ListFields<OfBroker<Plain<LogDirectory>>> = {
   broker_id: { type: 'number', of: ({ brokerId }) => brokerId },
   path: { type: 'string', of: ({ path }) => path },
   offline: { type: 'boolean', of: ({ offline }) => offline },
+  stalled: { type: 'boolean', of: ({ stalled }) => stalled },
   cordoned: { type: 'boolean', of: ({ cordoned }) => cordoned },
   total_bytes: { type: 'number', of: ({ totalBytes }) => totalBytes },
   free_bytes: { type: 'number', of: ({ freeBytes }) => freeBytes },

@@ -21,6 +21,7 @@ async function clusterWith(
   const disks = {
     hasFullLogDirectory: false,
     offlineLogDirectoryCount: 0,
+    stalledLogDirectories: [],
     strayDirectoryCount: 0,
     strayBytes: 0,
     supervisedIds: [],

@@ -4,7 +4,7 @@ import { broker, GatewayFixture, served } from '../testing/gateway-fixture';
 
 it('changes no config of an unregistered broker, and cordons no path that the broker does not have', async () => {
   const fixture = await GatewayFixture.with([broker(1)]);
-  const directory = { path: '/data', offline: false, cordoned: false, sizeBytes: 0, replicaCount: 0 };
+  const directory = { path: '/data', offline: false, stalled: false, cordoned: false, sizeBytes: 0, replicaCount: 0 };
   fixture.server(
     'broker1',
     9094,

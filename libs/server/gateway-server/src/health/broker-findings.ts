@@ -73,7 +73,12 @@ export function brokerFindings(image: MetadataImage, reports: BrokerReports): re
     const sentence = `${subject} ${agreeing(ids.length, ...problem)}`;
     return [{ code, problem: sentence, action: action(target), resources: ids.map(brokerName) }];
   });
-  return [...(image.brokers().some(isActiveBroker) ? [] : [noActiveBroker(image)]), ...found, ...stalledMoves(image)];
+  return [
+    ...(image.brokers().some(isActiveBroker) ? [] : [noActiveBroker(image)]),
+    ...found,
+    ...stalledDirectories(reports),
+    ...stalledMoves(image),
+  ];
 }
 
 /** Names a machine in place of its brokers if it has several and all of them are affected. */
@@ -102,6 +107,26 @@ function noActiveBroker(image: MetadataImage): Finding {
     resources: [],
     ...(image.brokers().some(({ fenced }) => fenced) && { cause: 'BROKER_FENCED' }),
   };
+}
+
+function stalledDirectories(reports: BrokerReports): readonly Finding[] {
+  const affected = [...reports]
+    .filter(([, { stalledLogDirectories }]) => stalledLogDirectories.length > 0)
+    .sort(([left], [right]) => left - right);
+  const labels = affected.flatMap(([id, report]) =>
+    report.stalledLogDirectories.map(({ path }) => `${path} of broker ${id}`),
+  );
+  if (labels.length === 0) return [];
+  return [
+    {
+      code: 'LOG_DIRECTORY_STALLED',
+      problem: `Writes to ${named('log dir', labels)} are stalled.`,
+      action:
+        'Check the disk or volume: it may be frozen, throttled, detached or without any free space. A stalled log directory ' +
+        'rejoins the ISRs by itself when its disk responds, so the broker needs no restart.',
+      resources: affected.map(([id]) => brokerName(id)),
+    },
+  ];
 }
 
 function stalledMoves(image: MetadataImage): readonly Finding[] {

@@ -13,6 +13,7 @@ describe('the cause of a missing replica', () => {
     ['BROKER_SHUTTING_DOWN', broker2({ inControlledShutdown: true }), {}],
     ['DISK_FULL', broker(2), { hasFullLogDirectory: true }],
     ['LOG_DIRECTORY_OFFLINE', broker2({ logDirectories: [testUuid(9)] }), { offlineLogDirectoryCount: 1 }],
+    ['LOG_DIRECTORY_STALLED', broker(2), { stalledLogDirectories: [{ id: testUuid(202), path: '/data' }] }],
   ])('leads the report: %s', async (cause, record, report) => {
     const found = await health({ records: [record, ...withoutReplica2], brokers: { 1: {}, 2: report } });
     expect(codes(found)).toEqual([cause, ...UNEXPLAINED.map((code) => `${code} < ${cause}`)]);
@@ -22,6 +23,11 @@ describe('the cause of a missing replica', () => {
     ['a broker that only the gateway may not reach', broker(2), { 1: {} }],
     ['a full disk of another broker', broker(2), { 1: { hasFullLogDirectory: true }, 2: {} }],
     ['a failed directory that does not hold the replica', broker(2), { 1: {}, 2: { offlineLogDirectoryCount: 1 } }],
+    [
+      'a stalled directory that does not hold the replica',
+      broker2({ logDirectories: [testUuid(202), testUuid(9)] }),
+      { 1: {}, 2: { stalledLogDirectories: [{ id: testUuid(9), path: '/data' }] } },
+    ],
     [
       'one full disk among several',
       broker2({ logDirectories: [testUuid(202), testUuid(9)] }),

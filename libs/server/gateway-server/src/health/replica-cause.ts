@@ -19,7 +19,10 @@ export function replicaCause(
   if (broker.inControlledShutdown) return 'BROKER_SHUTTING_DOWN';
   const report = reports.get(brokerId);
   if (report === undefined) return undefined;
-  if (!hasDirectory(broker, directories[replicas.indexOf(brokerId)] ?? ZERO_UUID))
+  const directory = directories[replicas.indexOf(brokerId)] ?? ZERO_UUID;
+  if (!hasDirectory(broker, directory))
     return report.offlineLogDirectoryCount > 0 ? 'LOG_DIRECTORY_OFFLINE' : undefined;
-  return report.hasFullLogDirectory && broker.directoryIds.length === 1 ? 'DISK_FULL' : undefined;
+  if (report.hasFullLogDirectory && broker.directoryIds.length === 1) return 'DISK_FULL';
+  const isStalled = report.stalledLogDirectories.some(({ id }) => id === directory || broker.directoryIds.length === 1);
+  return isStalled ? 'LOG_DIRECTORY_STALLED' : undefined;
 }

@@ -61,6 +61,7 @@ const DEFAULTS = {
   transactionStateReplicationFactor: 3,
   shareStateReplicationFactor: 3,
   offlineLogDirectoryCount: 0,
+  stalledLogDirectories: [],
   strayDirectoryCount: 0,
   strayBytes: 0,
   supervisedIds: [],

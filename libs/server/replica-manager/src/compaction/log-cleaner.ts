@@ -146,11 +146,14 @@ export class LogCleaner {
     this.#lastRunMs = clock.monotonicMs();
     const config = server();
     if (this.#task.isClosed || !config.boolean('log.cleaner.enable')) return;
-    const idle = config.number('log.cleaner.threads') - this.#running.size;
+    // A compaction that waits for a stalled disk must not keep the other disks from being compacted.
+    const busy = [...this.#running.keys()].filter(({ directory }) => !directory.stall.isStalled);
+    const idle = config.number('log.cleaner.threads') - busy.length;
     for (let count = 0; count < idle; count += 1) {
       const free = this.cleanable().filter(
         ({ partition }) =>
           !this.#running.has(partition) &&
+          !partition.directory.stall.isStalled &&
           partition.directory.diskSpace.allowsCompaction() &&
           !this.options.isMoving(partition),
       );

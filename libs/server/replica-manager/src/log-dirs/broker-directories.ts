@@ -34,6 +34,11 @@ export class BrokerDirectories {
     return this.all.filter(({ failure }) => failure === undefined);
   }
 
+  /** Returns the online log directories whose writes are overdue. */
+  stalled(): readonly BrokerDirectory[] {
+    return this.online().filter(({ stall }) => stall.isStalled);
+  }
+
   /** Number of log directories that failed, at startup or since. */
   get offlineCount(): number {
     return this.unopened.length + this.all.length - this.online().length;
@@ -80,7 +85,8 @@ export class BrokerDirectories {
    * Chooses the log directory for a replica, in this order: the one that holds its log, the one assigned in the
    * metadata, the preferred one, the one with the fewest partitions. Returns undefined if the log may be in an offline
    * directory: re-created elsewhere, it would lack its records and fill up the other disks. A cordoned directory
-   * gets a new replica only if all are cordoned: the controller assigned that replica before it knew.
+   * gets a new replica only if all are cordoned: the controller assigned that replica before it knew. A stalled directory
+   * gets one only if it was assigned or preferred, or if no other is left.
    */
   chooseDirectory(replica: AssignedReplica): BrokerDirectory | undefined {
     const { topicPartition, directoryId, mayBeElsewhere } = replica;
@@ -92,7 +98,9 @@ export class BrokerDirectories {
     this.#preferred.delete(topicPartitionName(topicPartition));
     const open = online.filter((directory) => !this.isCordoned(directory));
     if (wanted !== undefined && open.includes(wanted)) return wanted;
-    return (open.length > 0 ? open : online).reduce<BrokerDirectory | undefined>(
+    const allowed = open.length > 0 ? open : online;
+    const working = allowed.filter(({ stall }) => !stall.isStalled);
+    return (working.length > 0 ? working : allowed).reduce<BrokerDirectory | undefined>(
       (least, each) => (least === undefined || each.logs.size < least.logs.size ? each : least),
       undefined,
     );

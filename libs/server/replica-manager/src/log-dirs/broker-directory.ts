@@ -1,6 +1,7 @@
 import type { Uuid } from '@milena/model';
 import type { LogDirectory } from '@milena/log-store';
 import { DiskSpaceMonitor, type DiskSpaceMonitorOptions } from './disk-space-monitor';
+import { StallDetector } from './stall-detector';
 import { WriteAdmission } from './write-admission';
 
 /** A `log.dirs` entry that was opened successfully. */
@@ -26,6 +27,7 @@ export class BrokerDirectory {
   readonly writes: WriteAdmission;
   /** `log.dir.stall.timeout.ms`. */
   readonly stallTimeoutMs: number;
+  readonly stall: StallDetector;
   #failure: Error | undefined;
 
   constructor({ id, logs }: OpenedDirectory, options: BrokerDirectoryOptions) {
@@ -33,6 +35,7 @@ export class BrokerDirectory {
     this.logs = logs;
     this.stallTimeoutMs = options.stallTimeoutMs;
     this.diskSpace = new DiskSpaceMonitor({ ...options, disk: logs.options.disk, path: logs.path });
+    this.stall = new StallDetector({ ...options, queue: logs.queue, path: logs.path });
     this.writes = new WriteAdmission({
       queue: logs.queue,
       timers: options.timers,

@@ -1,5 +1,5 @@
 import type { MetadataImage } from '@milena/metadata';
-import { compareTopicPartitions, type ErrorName, type TopicPartition } from '@milena/model';
+import { compareTopicPartitions, type ErrorName, type TopicPartition, type Uuid } from '@milena/model';
 import type { DiskSpace } from '@milena/platform';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { BrokerDirectories } from '../log-dirs/broker-directories';
@@ -12,6 +12,8 @@ export interface DirectoryState {
   readonly space: DiskSpace | undefined;
   /** Set if the directory gets no new replicas (KIP-1066). */
   readonly isCordoned?: true;
+  /** Set if the directory's writes are overdue. */
+  readonly isStalled?: true;
   /** The replicas in the directory, sorted by topic and partition. */
   readonly replicas: readonly DescribedReplica[];
 }
@@ -26,11 +28,21 @@ export interface DescribedReplica {
   readonly isFuture: boolean;
 }
 
+/** The problems of a broker's log directories. */
+export interface DirectoryCondition {
+  /** Whether an online log directory is full. */
+  readonly isAnyFull: boolean;
+  /** The number of log directories that have failed. */
+  readonly offlineCount: number;
+  /** The log directories whose writes are overdue. */
+  readonly stalled: readonly { readonly id: Uuid; readonly path: string }[];
+}
+
 /** The log directory operations behind the DescribeLogDirs and AlterReplicaLogDirs handlers. */
 export interface LogDirectories {
   describe(): readonly DirectoryState[];
-  /** Whether an online log directory is full, and how many have failed. Unlike `describe`, it visits no replica. */
-  condition(): { readonly isAnyFull: boolean; readonly offlineCount: number };
+  /** Unlike `describe`, it visits no replica. */
+  condition(): DirectoryCondition;
   /**
    * Moves a replica to the log directory at `path`. If the broker does not host the replica yet, returns
    * REPLICA_NOT_AVAILABLE and remembers the directory for when it does. Returns INVALID_REPLICA_ASSIGNMENT for a
@@ -48,7 +60,11 @@ export function createLogDirectories(
   }: { readonly hosted: HostedPartitions; readonly moves: ReplicaMoves; readonly image: () => MetadataImage },
 ): LogDirectories {
   return {
-    condition: () => ({ isAnyFull: directories.isAnyFull, offlineCount: directories.offlineCount }),
+    condition: () => ({
+      isAnyFull: directories.isAnyFull,
+      offlineCount: directories.offlineCount,
+      stalled: directories.stalled(),
+    }),
     describe() {
       const replicas = new Map(directories.all.map((directory) => [directory, new Array<DescribedReplica>()]));
       for (const { topicPartition, directory, log, highWatermark } of hosted.all()) {
@@ -69,6 +85,7 @@ export function createLogDirectories(
           space: diskSpace.space,
           replicas: found,
           ...(directories.isCordoned(directory) && { isCordoned: true }),
+          ...(directory.stall.isStalled && { isStalled: true }),
         };
       });
       return [...opened, ...directories.unopened.map((path) => ({ path, space: undefined, replicas: [] }))];

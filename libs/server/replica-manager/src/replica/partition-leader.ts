@@ -164,7 +164,8 @@ export class PartitionLeader {
   /** The offset up to which acks=1 is acknowledged. Fast fencing must not lose acknowledged records (decision 69). */
   get localAckEnd(): Offset {
     const { replica } = this;
-    const waitsForIsr = replica.options.allowsFastFencing() || this.#isResigning;
+    const waitsForIsr =
+      replica.options.allowsFastFencing() || this.#isResigning || replica.leaderState?.isResignationPending === true;
     return waitsForIsr ? replica.highWatermark : replica.acknowledged.offset;
   }
 
@@ -186,6 +187,29 @@ export class PartitionLeader {
       await new Promise((settle) => this.replicatedAcks.add(end, { hasResponse: false, settle }, 0));
     }
     return this.#isResigning && replica.highWatermark >= end;
+  }
+
+  /**
+   * Proposes another leader, if the followers have the records below `endOffset` and all that were acknowledged with acks=1.
+   * Returns whether it did. Unlike `prepareToResign`, it needs no progress of the high watermark, and so none of this disk.
+   */
+  resign(endOffset: Offset): boolean {
+    const { leaderState, acknowledged, events } = this.replica;
+    const proposal = leaderState?.proposeResignation(maxOffset(endOffset, acknowledged.offset));
+    if (proposal === undefined) return false;
+    this.#resignEpoch = proposal.partitionEpoch;
+    events.onProposal(proposal);
+    return true;
+  }
+
+  /** Proposes removing a follower with a stalled disk from the ISR, unless this broker's disk is no better. */
+  followerStalled(replicaId: number): void {
+    const { leaderState: state, directory, events } = this.replica;
+    if (state === undefined) return;
+    state.follower(replicaId)?.stalled();
+    const proposal = directory.stall.isSlow ? undefined : state.proposeShrinkOfStalled();
+    if (proposal !== undefined) events.onProposal(proposal);
+    this.#advance(state);
   }
 
   /**

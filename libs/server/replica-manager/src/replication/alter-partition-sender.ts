@@ -65,12 +65,12 @@ export class AlterPartitionSender {
   #request(proposals: ReadonlyMap<Partition, IsrProposal>): AlterPartitionRequest {
     const { principal, nodeId, brokerEpoch } = this.options;
     const topics = new Map<Uuid, AlterPartitionRequest['topics'][number]['partitions'][number][]>();
-    for (const [{ topicId, topicPartition, settings }, { leaderEpoch, partitionEpoch, newIsr }] of proposals) {
+    for (const [{ topicId, topicPartition, settings }, { kind, leaderEpoch, partitionEpoch, newIsr }] of proposals) {
       const { partition } = topicPartition;
       const siblings = topics.get(topicId) ?? [];
       // A leader has no recovery work to do after an unclean election, so its first ISR change marks it RECOVERED.
       const what = { leaderEpoch, partitionEpoch, newIsr, leaderRecoveryState: 'RECOVERED' as const };
-      siblings.push({ partition, ...what, minInsyncReplicas: settings.minInsyncReplicas });
+      siblings.push({ partition, ...what, minInsyncReplicas: settings.minInsyncReplicas, resigns: kind === 'resign' });
       topics.set(topicId, siblings);
     }
     return {

@@ -20,7 +20,15 @@ function followerOf(partition: number): Partition {
     append: ({ length }: Buffer) => success((log.logEndOffset += length)),
   };
   const standing = { role: 'follower', leader: { leaderEpoch: 0 }, tiering: { delaysFetch: () => false } };
-  return { topicId: 't', topicPartition: { partition }, log, asFollower, ...standing } as unknown as Partition;
+  const directory = { stall: { isStalled: false } };
+  return {
+    topicId: 't',
+    topicPartition: { partition },
+    directory,
+    log,
+    asFollower,
+    ...standing,
+  } as unknown as Partition;
 }
 
 /** Sets up three partitions, all listed in request 1. */

@@ -1,5 +1,10 @@
 import type { Uuid } from '@milena/model';
-import type { ReplicaFetchPartition, ReplicaFetchRequest, ReplicaFetchResult } from '@milena/replication';
+import type {
+  ReplicaFetchPartition,
+  ReplicaFetchRequest,
+  ReplicaFetchResult,
+  StalledReplica,
+} from '@milena/replication';
 import type { Partition } from '../partition/partition';
 import { FetchedPartition, type FetchedPartitionOptions } from './fetched-partition';
 
@@ -20,6 +25,7 @@ export class FetchedPartitions {
   /** The partitions for which the leader has no fetch position. */
   readonly #due = new Set<FetchedPartition>();
   #isIncremental = false;
+  #isStallReportDue = false;
 
   constructor(private readonly options: FetchedPartitionOptions) {}
 
@@ -78,16 +84,29 @@ export class FetchedPartitions {
     if (fetched !== undefined) this.#due.add(fetched);
   }
 
+  /** Makes the next request list the replicas whose log directory is stalled. Returns whether there are any. */
+  reportStalled(): boolean {
+    this.#isStallReportDue = this.#stalled().length > 0;
+    return this.#isStallReportDue;
+  }
+
   /** Makes the next request a full fetch. Call when the leader's session state is stale or lost. */
   resetSession(): void {
     this.#isIncremental = false;
   }
 
-  /** Builds the partition list of request number `request`. Returns undefined if all partitions are delayed. */
-  nextRequest(request: number, nowMs: number): Pick<ReplicaFetchRequest, 'isIncremental' | 'partitions'> | undefined {
+  /**
+   * Builds the partition list of request number `request`. Returns undefined if all partitions are delayed.
+   * A stalled replica is left out until `resetSession`.
+   */
+  nextRequest(
+    request: number,
+    nowMs: number,
+  ): Pick<ReplicaFetchRequest, 'isIncremental' | 'partitions' | 'stalledReplicas'> | undefined {
     const partitions: ReplicaFetchPartition[] = [];
     const delayed: FetchedPartition[] = [];
     for (const each of this.due) {
+      if (each.partition.directory.stall.isStalled) continue;
       const position = each.buildRequest(request, nowMs);
       if (position === undefined) delayed.push(each);
       else partitions.push(position);
@@ -97,7 +116,9 @@ export class FetchedPartitions {
     this.#isIncremental = true;
     this.#due.clear();
     for (const each of delayed) this.#due.add(each);
-    return { isIncremental, partitions };
+    const stalledReplicas = this.#isStallReportDue ? this.#stalled() : undefined;
+    this.#isStallReportDue = false;
+    return { isIncremental, partitions, stalledReplicas };
   }
 
   /** Handles the response to request number `request`. Partitions that it omits have not changed. */
@@ -111,6 +132,10 @@ export class FetchedPartitions {
       else this.#due.add(fetched);
     }
     for (const fetched of served) if (this.#all.has(fetched)) this.#putLast(fetched);
+  }
+
+  #stalled(): readonly StalledReplica[] {
+    return this.all.flatMap(({ partition }) => (partition.directory.stall.isStalled ? [idOf(partition)] : []));
   }
 
   #get({ topicId, partition }: PartitionId): FetchedPartition | undefined {

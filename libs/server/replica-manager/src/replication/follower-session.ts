@@ -64,6 +64,17 @@ export class FollowerSession {
     return notHosted;
   }
 
+  /** Drops the positions of the follower's stalled replicas, which would let them rejoin the ISR, and notifies their leaders. */
+  dropStalled({ replicaId, stalledReplicas }: ReplicaFetchRequest): void {
+    for (const { topicId, partition: index } of stalledReplicas ?? []) {
+      const partition = this.options.hosted.byId(topicId, index);
+      if (partition === undefined) continue;
+      this.#positions.delete(partition);
+      this.#active.delete(partition);
+      partition.asLeader.followerStalled(replicaId);
+    }
+  }
+
   clear(): void {
     this.#positions.clear();
     this.#active.clear();

@@ -109,6 +109,11 @@ export class ReplicaFetcher {
     this.#fetch(1);
   }
 
+  /** Reports the stalled replicas to the leader, without ending a backoff. */
+  reportStalled(): void {
+    if (this.partitions.reportStalled() && this.#failures === 0) this.#fetch(1);
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#pause?.cancel();
@@ -148,6 +153,7 @@ export class ReplicaFetcher {
         clientTraceparents: this.#spans?.requestSent(),
         isIncremental: positions.isIncremental,
         partitions: positions.partitions,
+        stalledReplicas: positions.stalledReplicas,
       }),
     );
     this.#responseDueMs = nowMs + limits.waitMaxMs + RESPONSE_GRACE_MS;

@@ -48,6 +48,19 @@ export class ReplicaFetchers {
     if (leaderId !== undefined) this.#byLeader.get(leaderId)?.fetcher.partitions.markDue(partition);
   }
 
+  /** Reports the replicas in stalled log directories to their leaders. */
+  reportStalled(): void {
+    for (const { fetcher } of this.#byLeader.values()) fetcher.reportStalled();
+  }
+
+  /** Fetches the replicas of a log directory again, after it has recovered from a stall. */
+  resumeStalled(): void {
+    for (const { fetcher } of this.#byLeader.values()) {
+      fetcher.partitions.resetSession();
+      fetcher.wake();
+    }
+  }
+
   /** Returns the fetch state of every partition that this broker follows. */
   fetchedPartitions(): readonly FetchedPartition[] {
     return [...this.#byLeader.values()].flatMap(({ fetcher }) => fetcher.partitions.all);

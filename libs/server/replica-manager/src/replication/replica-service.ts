@@ -118,6 +118,7 @@ class FollowerStream implements StreamHandlers {
   #fetch(request: ReplicaFetchRequest): void {
     const session = this.#session;
     const notHosted = session.updatePositions(request);
+    session.dropStalled(request);
     this.#wakeAllIfDue();
     session.acknowledgePositions(request);
     const read = session.read(request, this.#lend);

@@ -977,7 +977,8 @@ export type AlterPartitionProposal = Message<"milena.controller.v1.AlterPartitio
   minInsyncReplicas: number;
 
   /**
-   * The leader has corrupt data, and requests that another member of the ISR becomes leader, if one can.
+   * The leader has corrupt data or a stalled disk, and requests that another member of the ISR becomes leader, if one
+   * can.
    *
    * @generated from field: bool resigns = 7;
    */

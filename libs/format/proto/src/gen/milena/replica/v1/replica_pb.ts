@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/replica/v1/replica.proto.
  */
 export const file_milena_replica_v1_replica: GenFile = /*@__PURE__*/
-  fileDesc("Ch9taWxlbmEvcmVwbGljYS92MS9yZXBsaWNhLnByb3RvEhFtaWxlbmEucmVwbGljYS52MSLyAQoORmV0Y2hQYXJ0aXRpb24SDQoFaW5kZXgYASABKAUSFAoMZmV0Y2hfb2Zmc2V0GAIgASgDEhwKFGN1cnJlbnRfbGVhZGVyX2Vwb2NoGAMgASgREhoKEmxhc3RfZmV0Y2hlZF9lcG9jaBgEIAEoERIYChBsb2dfc3RhcnRfb2Zmc2V0GAUgASgDEhEKCW1heF9ieXRlcxgGIAEoBRIUCgxjbGVhbl9vZmZzZXQYByABKAMSIwoWbG9jYWxfbG9nX3N0YXJ0X29mZnNldBgIIAEoA0gAiAEBQhkKF19sb2NhbF9sb2dfc3RhcnRfb2Zmc2V0IlUKCkZldGNoVG9waWMSEAoIdG9waWNfaWQYASABKAkSNQoKcGFydGl0aW9ucxgCIAMoCzIhLm1pbGVuYS5yZXBsaWNhLnYxLkZldGNoUGFydGl0aW9uIu4BCgxGZXRjaFJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRISCgpyZXBsaWNhX2lkGAIgASgFEhQKDGJyb2tlcl9lcG9jaBgDIAEoAxITCgttYXhfd2FpdF9tcxgEIAEoBRIRCgltaW5fYnl0ZXMYBSABKAUSEQoJbWF4X2J5dGVzGAYgASgFEi0KBnRvcGljcxgHIAMoCzIdLm1pbGVuYS5yZXBsaWNhLnYxLkZldGNoVG9waWMSEwoLaW5jcmVtZW50YWwYCSABKAgSGwoTY2xpZW50X3RyYWNlcGFyZW50cxgKIAMoCUoECAgQCSIzCg5FcG9jaEVuZE9mZnNldBINCgVlcG9jaBgBIAEoERISCgplbmRfb2Zmc2V0GAIgASgSIjsKEExlYWRlcklkQW5kRXBvY2gSEQoJbGVhZGVyX2lkGAEgASgREhQKDGxlYWRlcl9lcG9jaBgCIAEoESKCAwoURmV0Y2hQYXJ0aXRpb25SZXN1bHQSDQoFaW5kZXgYASABKAUSEgoKZXJyb3JfY29kZRgCIAEoERIWCg5oaWdoX3dhdGVybWFyaxgDIAEoEhIYChBsb2dfc3RhcnRfb2Zmc2V0GAQgASgSEjoKD2RpdmVyZ2luZ19lcG9jaBgFIAEoCzIhLm1pbGVuYS5yZXBsaWNhLnYxLkVwb2NoRW5kT2Zmc2V0EhYKDnJlY29yZHNfbGVuZ3RoGAYgASgFEjsKDmN1cnJlbnRfbGVhZGVyGAcgASgLMiMubWlsZW5hLnJlcGxpY2EudjEuTGVhZGVySWRBbmRFcG9jaBIWCg5sb2dfZW5kX29mZnNldBgIIAEoEhIYChBtaW5fY2xlYW5fb2Zmc2V0GAkgASgDEhQKDHB1cmdlX29mZnNldBgKIAEoAxIiChVmaXJzdF9uZXdfcHJvZHVjZXJfaWQYCyABKANIAIgBAUIYChZfZmlyc3RfbmV3X3Byb2R1Y2VyX2lkImEKEEZldGNoVG9waWNSZXN1bHQSEAoIdG9waWNfaWQYASABKAkSOwoKcGFydGl0aW9ucxgCIAMoCzInLm1pbGVuYS5yZXBsaWNhLnYxLkZldGNoUGFydGl0aW9uUmVzdWx0In0KC1RyYWNlZEJhdGNoEhMKC3RyYWNlcGFyZW50GAEgASgJEhAKCHRvcGljX2lkGAIgASgJEg0KBWluZGV4GAMgASgFEhMKC2Jhc2Vfb2Zmc2V0GAQgASgDEhEKCXBhcmtlZF9tcxgFIAEoARIQCghzdGFydF9tcxgGIAEoASLRAQoNRmV0Y2hSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkSMwoGdG9waWNzGAMgAygLMiMubWlsZW5hLnJlcGxpY2EudjEuRmV0Y2hUb3BpY1Jlc3VsdBIPCgdyZWNvcmRzGAQgASgMEhcKD2tlZXBzX3Bvc2l0aW9ucxgFIAEoCBI2Cg50cmFjZWRfYmF0Y2hlcxgGIAMoCzIeLm1pbGVuYS5yZXBsaWNhLnYxLlRyYWNlZEJhdGNoIlUKEEVwb2NoT2ZQYXJ0aXRpb24SDQoFaW5kZXgYASABKAUSHAoUY3VycmVudF9sZWFkZXJfZXBvY2gYAiABKBESFAoMbGVhZGVyX2Vwb2NoGAMgASgFIlkKDEVwb2NoT2ZUb3BpYxIQCgh0b3BpY19pZBgBIAEoCRI3CgpwYXJ0aXRpb25zGAIgAygLMiMubWlsZW5hLnJlcGxpY2EudjEuRXBvY2hPZlBhcnRpdGlvbiKMAQobT2Zmc2V0Rm9yTGVhZGVyRXBvY2hSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEgoKcmVwbGljYV9pZBgCIAEoBRIUCgxicm9rZXJfZXBvY2gYAyABKAMSLwoGdG9waWNzGAQgAygLMh8ubWlsZW5hLnJlcGxpY2EudjEuRXBvY2hPZlRvcGljImIKE0Vwb2NoRW5kT2ZQYXJ0aXRpb24SDQoFaW5kZXgYASABKAUSEgoKZXJyb3JfY29kZRgCIAEoERIUCgxsZWFkZXJfZXBvY2gYAyABKBESEgoKZW5kX29mZnNldBgEIAEoEiJfCg9FcG9jaEVuZE9mVG9waWMSEAoIdG9waWNfaWQYASABKAkSOgoKcGFydGl0aW9ucxgCIAMoCzImLm1pbGVuYS5yZXBsaWNhLnYxLkVwb2NoRW5kT2ZQYXJ0aXRpb24iUgocT2Zmc2V0Rm9yTGVhZGVyRXBvY2hSZXNwb25zZRIyCgZ0b3BpY3MYASADKAsyIi5taWxlbmEucmVwbGljYS52MS5FcG9jaEVuZE9mVG9waWMiYAoQUmVhZFJhbmdlUmVxdWVzdBIQCgh0b3BpY19pZBgBIAEoCRIRCglwYXJ0aXRpb24YAiABKAUSEwoLZnJvbV9vZmZzZXQYAyABKAMSEgoKZW5kX29mZnNldBgEIAEoAyKNAQoRUmVhZFJhbmdlUmVzcG9uc2USDwoHcmVjb3JkcxgBIAEoDBITCgtuZXh0X29mZnNldBgCIAEoAxIaChJmaXJzdF9kaXJ0eV9vZmZzZXQYAyABKAMSHwoSY29ycnVwdF9lbmRfb2Zmc2V0GAQgASgDSACIAQFCFQoTX2NvcnJ1cHRfZW5kX29mZnNldDKxAgoOUmVwbGljYVNlcnZpY2USTgoFRmV0Y2gSHy5taWxlbmEucmVwbGljYS52MS5GZXRjaFJlcXVlc3QaIC5taWxlbmEucmVwbGljYS52MS5GZXRjaFJlc3BvbnNlKAEwARJ3ChRPZmZzZXRGb3JMZWFkZXJFcG9jaBIuLm1pbGVuYS5yZXBsaWNhLnYxLk9mZnNldEZvckxlYWRlckVwb2NoUmVxdWVzdBovLm1pbGVuYS5yZXBsaWNhLnYxLk9mZnNldEZvckxlYWRlckVwb2NoUmVzcG9uc2USVgoJUmVhZFJhbmdlEiMubWlsZW5hLnJlcGxpY2EudjEuUmVhZFJhbmdlUmVxdWVzdBokLm1pbGVuYS5yZXBsaWNhLnYxLlJlYWRSYW5nZVJlc3BvbnNlYgZwcm90bzM");
+  fileDesc("Ch9taWxlbmEvcmVwbGljYS92MS9yZXBsaWNhLnByb3RvEhFtaWxlbmEucmVwbGljYS52MSLyAQoORmV0Y2hQYXJ0aXRpb24SDQoFaW5kZXgYASABKAUSFAoMZmV0Y2hfb2Zmc2V0GAIgASgDEhwKFGN1cnJlbnRfbGVhZGVyX2Vwb2NoGAMgASgREhoKEmxhc3RfZmV0Y2hlZF9lcG9jaBgEIAEoERIYChBsb2dfc3RhcnRfb2Zmc2V0GAUgASgDEhEKCW1heF9ieXRlcxgGIAEoBRIUCgxjbGVhbl9vZmZzZXQYByABKAMSIwoWbG9jYWxfbG9nX3N0YXJ0X29mZnNldBgIIAEoA0gAiAEBQhkKF19sb2NhbF9sb2dfc3RhcnRfb2Zmc2V0IlUKCkZldGNoVG9waWMSEAoIdG9waWNfaWQYASABKAkSNQoKcGFydGl0aW9ucxgCIAMoCzIhLm1pbGVuYS5yZXBsaWNhLnYxLkZldGNoUGFydGl0aW9uIqsCCgxGZXRjaFJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRISCgpyZXBsaWNhX2lkGAIgASgFEhQKDGJyb2tlcl9lcG9jaBgDIAEoAxITCgttYXhfd2FpdF9tcxgEIAEoBRIRCgltaW5fYnl0ZXMYBSABKAUSEQoJbWF4X2J5dGVzGAYgASgFEi0KBnRvcGljcxgHIAMoCzIdLm1pbGVuYS5yZXBsaWNhLnYxLkZldGNoVG9waWMSEwoLaW5jcmVtZW50YWwYCSABKAgSGwoTY2xpZW50X3RyYWNlcGFyZW50cxgKIAMoCRI7ChBzdGFsbGVkX3JlcGxpY2FzGAsgAygLMiEubWlsZW5hLnJlcGxpY2EudjEuU3RhbGxlZFJlcGxpY2FKBAgIEAkiMQoOU3RhbGxlZFJlcGxpY2ESEAoIdG9waWNfaWQYASABKAkSDQoFaW5kZXgYAiABKAUiMwoORXBvY2hFbmRPZmZzZXQSDQoFZXBvY2gYASABKBESEgoKZW5kX29mZnNldBgCIAEoEiI7ChBMZWFkZXJJZEFuZEVwb2NoEhEKCWxlYWRlcl9pZBgBIAEoERIUCgxsZWFkZXJfZXBvY2gYAiABKBEiggMKFEZldGNoUGFydGl0aW9uUmVzdWx0Eg0KBWluZGV4GAEgASgFEhIKCmVycm9yX2NvZGUYAiABKBESFgoOaGlnaF93YXRlcm1hcmsYAyABKBISGAoQbG9nX3N0YXJ0X29mZnNldBgEIAEoEhI6Cg9kaXZlcmdpbmdfZXBvY2gYBSABKAsyIS5taWxlbmEucmVwbGljYS52MS5FcG9jaEVuZE9mZnNldBIWCg5yZWNvcmRzX2xlbmd0aBgGIAEoBRI7Cg5jdXJyZW50X2xlYWRlchgHIAEoCzIjLm1pbGVuYS5yZXBsaWNhLnYxLkxlYWRlcklkQW5kRXBvY2gSFgoObG9nX2VuZF9vZmZzZXQYCCABKBISGAoQbWluX2NsZWFuX29mZnNldBgJIAEoAxIUCgxwdXJnZV9vZmZzZXQYCiABKAMSIgoVZmlyc3RfbmV3X3Byb2R1Y2VyX2lkGAsgASgDSACIAQFCGAoWX2ZpcnN0X25ld19wcm9kdWNlcl9pZCJhChBGZXRjaFRvcGljUmVzdWx0EhAKCHRvcGljX2lkGAEgASgJEjsKCnBhcnRpdGlvbnMYAiADKAsyJy5taWxlbmEucmVwbGljYS52MS5GZXRjaFBhcnRpdGlvblJlc3VsdCJ9CgtUcmFjZWRCYXRjaBITCgt0cmFjZXBhcmVudBgBIAEoCRIQCgh0b3BpY19pZBgCIAEoCRINCgVpbmRleBgDIAEoBRITCgtiYXNlX29mZnNldBgEIAEoAxIRCglwYXJrZWRfbXMYBSABKAESEAoIc3RhcnRfbXMYBiABKAEi0QEKDUZldGNoUmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoERIVCg1lcnJvcl9tZXNzYWdlGAIgASgJEjMKBnRvcGljcxgDIAMoCzIjLm1pbGVuYS5yZXBsaWNhLnYxLkZldGNoVG9waWNSZXN1bHQSDwoHcmVjb3JkcxgEIAEoDBIXCg9rZWVwc19wb3NpdGlvbnMYBSABKAgSNgoOdHJhY2VkX2JhdGNoZXMYBiADKAsyHi5taWxlbmEucmVwbGljYS52MS5UcmFjZWRCYXRjaCJVChBFcG9jaE9mUGFydGl0aW9uEg0KBWluZGV4GAEgASgFEhwKFGN1cnJlbnRfbGVhZGVyX2Vwb2NoGAIgASgREhQKDGxlYWRlcl9lcG9jaBgDIAEoBSJZCgxFcG9jaE9mVG9waWMSEAoIdG9waWNfaWQYASABKAkSNwoKcGFydGl0aW9ucxgCIAMoCzIjLm1pbGVuYS5yZXBsaWNhLnYxLkVwb2NoT2ZQYXJ0aXRpb24ijAEKG09mZnNldEZvckxlYWRlckVwb2NoUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEhIKCnJlcGxpY2FfaWQYAiABKAUSFAoMYnJva2VyX2Vwb2NoGAMgASgDEi8KBnRvcGljcxgEIAMoCzIfLm1pbGVuYS5yZXBsaWNhLnYxLkVwb2NoT2ZUb3BpYyJiChNFcG9jaEVuZE9mUGFydGl0aW9uEg0KBWluZGV4GAEgASgFEhIKCmVycm9yX2NvZGUYAiABKBESFAoMbGVhZGVyX2Vwb2NoGAMgASgREhIKCmVuZF9vZmZzZXQYBCABKBIiXwoPRXBvY2hFbmRPZlRvcGljEhAKCHRvcGljX2lkGAEgASgJEjoKCnBhcnRpdGlvbnMYAiADKAsyJi5taWxlbmEucmVwbGljYS52MS5FcG9jaEVuZE9mUGFydGl0aW9uIlIKHE9mZnNldEZvckxlYWRlckVwb2NoUmVzcG9uc2USMgoGdG9waWNzGAEgAygLMiIubWlsZW5hLnJlcGxpY2EudjEuRXBvY2hFbmRPZlRvcGljImAKEFJlYWRSYW5nZVJlcXVlc3QSEAoIdG9waWNfaWQYASABKAkSEQoJcGFydGl0aW9uGAIgASgFEhMKC2Zyb21fb2Zmc2V0GAMgASgDEhIKCmVuZF9vZmZzZXQYBCABKAMijQEKEVJlYWRSYW5nZVJlc3BvbnNlEg8KB3JlY29yZHMYASABKAwSEwoLbmV4dF9vZmZzZXQYAiABKAMSGgoSZmlyc3RfZGlydHlfb2Zmc2V0GAMgASgDEh8KEmNvcnJ1cHRfZW5kX29mZnNldBgEIAEoA0gAiAEBQhUKE19jb3JydXB0X2VuZF9vZmZzZXQysQIKDlJlcGxpY2FTZXJ2aWNlEk4KBUZldGNoEh8ubWlsZW5hLnJlcGxpY2EudjEuRmV0Y2hSZXF1ZXN0GiAubWlsZW5hLnJlcGxpY2EudjEuRmV0Y2hSZXNwb25zZSgBMAESdwoUT2Zmc2V0Rm9yTGVhZGVyRXBvY2gSLi5taWxlbmEucmVwbGljYS52MS5PZmZzZXRGb3JMZWFkZXJFcG9jaFJlcXVlc3QaLy5taWxlbmEucmVwbGljYS52MS5PZmZzZXRGb3JMZWFkZXJFcG9jaFJlc3BvbnNlElYKCVJlYWRSYW5nZRIjLm1pbGVuYS5yZXBsaWNhLnYxLlJlYWRSYW5nZVJlcXVlc3QaJC5taWxlbmEucmVwbGljYS52MS5SZWFkUmFuZ2VSZXNwb25zZWIGcHJvdG8z");
 
 /**
  * The fetch position in one partition. The fetch offset also acknowledges all earlier records.
@@ -182,6 +182,14 @@ export type FetchRequest = Message<"milena.replica.v1.FetchRequest"> & {
    * @generated from field: repeated string client_traceparents = 10;
    */
   clientTraceparents: string[];
+
+  /**
+   * The follower's replicas whose log directory is stalled. The leader drops their fetch positions, and removes them
+   * from the ISR. The follower repeats the list periodically, and fetches these partitions again when it has recovered.
+   *
+   * @generated from field: repeated milena.replica.v1.StalledReplica stalled_replicas = 11;
+   */
+  stalledReplicas: StalledReplica[];
 };
 
 /**
@@ -190,6 +198,34 @@ export type FetchRequest = Message<"milena.replica.v1.FetchRequest"> & {
  */
 export const FetchRequestSchema: GenMessage<FetchRequest> = /*@__PURE__*/
   messageDesc(file_milena_replica_v1_replica, 2);
+
+/**
+ * A follower replica whose log directory is stalled.
+ *
+ * @generated from message milena.replica.v1.StalledReplica
+ */
+export type StalledReplica = Message<"milena.replica.v1.StalledReplica"> & {
+  /**
+   * Topic id (UUID).
+   *
+   * @generated from field: string topic_id = 1;
+   */
+  topicId: string;
+
+  /**
+   * Partition index.
+   *
+   * @generated from field: int32 index = 2;
+   */
+  index: number;
+};
+
+/**
+ * Describes the message milena.replica.v1.StalledReplica.
+ * Use `create(StalledReplicaSchema)` to create a new message.
+ */
+export const StalledReplicaSchema: GenMessage<StalledReplica> = /*@__PURE__*/
+  messageDesc(file_milena_replica_v1_replica, 3);
 
 /**
  * A leader epoch and its end offset in a log.
@@ -217,7 +253,7 @@ export type EpochEndOffset = Message<"milena.replica.v1.EpochEndOffset"> & {
  * Use `create(EpochEndOffsetSchema)` to create a new message.
  */
 export const EpochEndOffsetSchema: GenMessage<EpochEndOffset> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 3);
+  messageDesc(file_milena_replica_v1_replica, 4);
 
 /**
  * The current leader of a partition, as known to a broker.
@@ -245,7 +281,7 @@ export type LeaderIdAndEpoch = Message<"milena.replica.v1.LeaderIdAndEpoch"> & {
  * Use `create(LeaderIdAndEpochSchema)` to create a new message.
  */
 export const LeaderIdAndEpochSchema: GenMessage<LeaderIdAndEpoch> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 4);
+  messageDesc(file_milena_replica_v1_replica, 5);
 
 /**
  * The fetch result for one partition. Its records are in `FetchResponse.records`.
@@ -341,7 +377,7 @@ export type FetchPartitionResult = Message<"milena.replica.v1.FetchPartitionResu
  * Use `create(FetchPartitionResultSchema)` to create a new message.
  */
 export const FetchPartitionResultSchema: GenMessage<FetchPartitionResult> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 5);
+  messageDesc(file_milena_replica_v1_replica, 6);
 
 /**
  * The fetch results for one topic.
@@ -369,7 +405,7 @@ export type FetchTopicResult = Message<"milena.replica.v1.FetchTopicResult"> & {
  * Use `create(FetchTopicResultSchema)` to create a new message.
  */
 export const FetchTopicResultSchema: GenMessage<FetchTopicResult> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 6);
+  messageDesc(file_milena_replica_v1_replica, 7);
 
 /**
  * A record batch in a FetchResponse for which a traced Produce request waits.
@@ -425,7 +461,7 @@ export type TracedBatch = Message<"milena.replica.v1.TracedBatch"> & {
  * Use `create(TracedBatchSchema)` to create a new message.
  */
 export const TracedBatchSchema: GenMessage<TracedBatch> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 7);
+  messageDesc(file_milena_replica_v1_replica, 8);
 
 /**
  * The response to one FetchRequest of the stream.
@@ -483,7 +519,7 @@ export type FetchResponse = Message<"milena.replica.v1.FetchResponse"> & {
  * Use `create(FetchResponseSchema)` to create a new message.
  */
 export const FetchResponseSchema: GenMessage<FetchResponse> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 8);
+  messageDesc(file_milena_replica_v1_replica, 9);
 
 /**
  * The leader epoch to look up in one partition.
@@ -518,7 +554,7 @@ export type EpochOfPartition = Message<"milena.replica.v1.EpochOfPartition"> & {
  * Use `create(EpochOfPartitionSchema)` to create a new message.
  */
 export const EpochOfPartitionSchema: GenMessage<EpochOfPartition> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 9);
+  messageDesc(file_milena_replica_v1_replica, 10);
 
 /**
  * The partitions of one topic in a request.
@@ -546,7 +582,7 @@ export type EpochOfTopic = Message<"milena.replica.v1.EpochOfTopic"> & {
  * Use `create(EpochOfTopicSchema)` to create a new message.
  */
 export const EpochOfTopicSchema: GenMessage<EpochOfTopic> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 10);
+  messageDesc(file_milena_replica_v1_replica, 11);
 
 /**
  * Request for the end offsets of leader epochs.
@@ -588,7 +624,7 @@ export type OffsetForLeaderEpochRequest = Message<"milena.replica.v1.OffsetForLe
  * Use `create(OffsetForLeaderEpochRequestSchema)` to create a new message.
  */
 export const OffsetForLeaderEpochRequestSchema: GenMessage<OffsetForLeaderEpochRequest> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 11);
+  messageDesc(file_milena_replica_v1_replica, 12);
 
 /**
  * The end offset of a leader epoch in one partition.
@@ -630,7 +666,7 @@ export type EpochEndOfPartition = Message<"milena.replica.v1.EpochEndOfPartition
  * Use `create(EpochEndOfPartitionSchema)` to create a new message.
  */
 export const EpochEndOfPartitionSchema: GenMessage<EpochEndOfPartition> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 12);
+  messageDesc(file_milena_replica_v1_replica, 13);
 
 /**
  * The epoch end offsets for one topic.
@@ -658,7 +694,7 @@ export type EpochEndOfTopic = Message<"milena.replica.v1.EpochEndOfTopic"> & {
  * Use `create(EpochEndOfTopicSchema)` to create a new message.
  */
 export const EpochEndOfTopicSchema: GenMessage<EpochEndOfTopic> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 13);
+  messageDesc(file_milena_replica_v1_replica, 14);
 
 /**
  * The end offsets of the requested leader epochs, in request order.
@@ -679,7 +715,7 @@ export type OffsetForLeaderEpochResponse = Message<"milena.replica.v1.OffsetForL
  * Use `create(OffsetForLeaderEpochResponseSchema)` to create a new message.
  */
 export const OffsetForLeaderEpochResponseSchema: GenMessage<OffsetForLeaderEpochResponse> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 14);
+  messageDesc(file_milena_replica_v1_replica, 15);
 
 /**
  * Request for the first batches of a range of offsets.
@@ -721,7 +757,7 @@ export type ReadRangeRequest = Message<"milena.replica.v1.ReadRangeRequest"> & {
  * Use `create(ReadRangeRequestSchema)` to create a new message.
  */
 export const ReadRangeRequestSchema: GenMessage<ReadRangeRequest> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 15);
+  messageDesc(file_milena_replica_v1_replica, 16);
 
 /**
  * The first batches of the requested range. They end before corrupt bytes, with their segment, or after about 512 KiB.
@@ -763,7 +799,7 @@ export type ReadRangeResponse = Message<"milena.replica.v1.ReadRangeResponse"> &
  * Use `create(ReadRangeResponseSchema)` to create a new message.
  */
 export const ReadRangeResponseSchema: GenMessage<ReadRangeResponse> = /*@__PURE__*/
-  messageDesc(file_milena_replica_v1_replica, 16);
+  messageDesc(file_milena_replica_v1_replica, 17);
 
 /**
  * Served by brokers to the followers of the partitions they lead.
