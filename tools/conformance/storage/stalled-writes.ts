@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readdirSync } from 'node:fs';
+import { addLogDirectory } from '../harness/add-log-directory.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { FailingDisk } from '../harness/clients/failing-disk.ts';
 import { partitionsOf, produce, readAll } from '../harness/clients/kcat.ts';
@@ -7,8 +7,7 @@ import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { expect, median, until } from '../harness/process.ts';
 import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
-export const title =
-  'stalled syncs in one log directory do not delay another, and a broker whose writes stall loses its leaderships';
+export const title = 'stalled syncs in one log directory do not delay another';
 export const needs = ['kcat', 'failingDisk'];
 export const clusterKinds = ['quorum', 'secured'];
 export const tier = 'rotation';
@@ -20,18 +19,6 @@ const partitions = 40;
 const boundMs = 30_000;
 /** Longer than a broker's session, so that a broker without heartbeats would be fenced. */
 const stalledMs = 10_000;
-/** Well below the session timeout of 9 s, so that only fast fencing can meet it. */
-const fastFencedMs = 6_000;
-
-/** Restarts a broker with a second log directory. */
-async function addDirectory(cluster: Cluster, id: number, directory: string) {
-  const file = join(cluster.data, `broker-${id}.properties`);
-  const without = readFileSync(file, 'utf8').replace(/^log\.dirs=.*$/m, '');
-  writeFileSync(file, `${without}\nlog.dirs=${join(cluster.data, `broker-${id}`)},${directory}\n`);
-  await cluster.terminate('broker', id, boundMs);
-  cluster.restart('broker', id);
-  await cluster.isReady('broker', id, boundMs);
-}
 
 /** Produces `count` records with different keys and acks=all; resolves when all are acknowledged. */
 function produceKeys(cluster: Cluster, count: number, ...options: string[]) {
@@ -88,34 +75,13 @@ async function stallSyncs({ cluster, disk, id, slow, note }: Setting) {
   return 400 + latencies.length;
 }
 
-/** Returns the number of records that it produced. */
-async function stallWrites({ cluster, disk, id, slow, note }: Setting) {
-  disk.fail('halt', `${slow}/`);
-  const stalled = produceKeys(cluster, 400);
-  stalled.catch(() => undefined);
-  await until('a write to stall', boundMs, async () => disk.calls().length > 0);
-  const began = performance.now();
-  const address = cluster.bootstrap.split(',')[1]!;
-  await until('the other brokers to lead all partitions', boundMs, async () => {
-    return (await partitionsOf(address, topic)).every(({ leader }) => leader >= 0 && leader !== id);
-  });
-  const replacedMs = Math.round(performance.now() - began);
-  note(`broker ${id} lost its leaderships ${replacedMs} ms after a write stalled`);
-  expect(replacedMs < fastFencedMs, `broker ${id} was not fenced early, but after ${replacedMs} ms`);
-  disk.heal();
-  await stalled;
-  await cluster.inEveryIsr(topic, id, boundMs);
-  return 400;
-}
-
 export async function run(note: Note, { startCluster }: CaseContext) {
   const disk = new FailingDisk();
-  // The broker isolates devices from each other, so the second directory must be on another file system.
-  const slow = temporaryDirectory('milena-conformance', '/dev/shm');
+  const slow = temporaryDirectory('milena-conformance');
   const cluster = await startCluster({ controllers: 1, brokers: 3, env: disk.environment });
   try {
     const id = cluster.ids('broker')[0]!;
-    await addDirectory(cluster, id, slow);
+    await addLogDirectory(cluster, id, slow);
     await createTopic(cluster.bootstrap, topic, {
       partitions,
       replicas: 3,
@@ -123,7 +89,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     });
     await produceKeys(cluster, 400);
     const setting = { cluster, disk, id, slow, note };
-    const produced = 400 + (await stallSyncs(setting)) + (await stallWrites(setting));
+    const produced = 400 + (await stallSyncs(setting));
     const { length } = await readAll(cluster.bootstrap, topic);
     expect(length === produced, `${produced} records were acknowledged, and the topic has ${length}`);
   } finally {

@@ -1,4 +1,4 @@
-// The findings about full, failed and corrupt disks.
+// The findings about full, failed, stalled and corrupt disks.
 import { cpSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { batchesIn, flip, HEADER_BYTES } from '../bit-rot/segment-bytes.ts';
@@ -84,6 +84,19 @@ export const diskRows: RowGroup = {
         mkdirSync(secondDirOf(cluster, id!));
         await cluster.restart(id!);
       },
+    },
+    {
+      code: 'LOG_DIRECTORY_STALLED',
+      async produce(cluster) {
+        await cluster.restart(1, { 'log.dirs': `${logDirOf(cluster, 1)},${secondDirOf(cluster, 1)}` });
+        const replicas = [2, 1];
+        await cluster.createTopic('stalling', [replicas, replicas]);
+        for (const partition of [0, 1]) await cluster.produce('stalling', 1, partition);
+        failingDisk.fail('halt', `${secondDirOf(cluster, 1)}/`);
+        for (const partition of [0, 1]) await cluster.produce('stalling', 1, partition);
+      },
+      report: ['LOG_DIRECTORY_STALLED', 'PARTITIONS_UNDER_REPLICATED < LOG_DIRECTORY_STALLED'],
+      remedy: async () => failingDisk.heal(),
     },
     {
       code: 'DISK_FULL',
