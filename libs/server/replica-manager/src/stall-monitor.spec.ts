@@ -98,7 +98,8 @@ describe('a stalled log directory', () => {
       fixture.controller.fence(3);
       await fixture.time.advance(100);
       fixture.controller.losesIsrChanges = true;
-      freeze(fixture, 1);
+      fixture.writer(1).pause();
+      fixture.produce(1, ['frozen'], { acks: 1 });
       await fixture.time.advance(FAILOVER_MS);
       fixture.kill(2);
       fixture.writer(1).resume();
