@@ -46,6 +46,7 @@ function p99Of(rows: readonly LoadRow[], fromMs: number, toMs: number) {
   return Math.round(latencies.sort((left, right) => left - right)[Math.floor(latencies.length * 0.99)]!);
 }
 
+/** Creates the topics, and starts moving the broker's replicas to their log directories. Returns their future paths. */
 async function createTopics({ bootstrap, id, directories }: Setting, scratch: string) {
   const partitions: { topic: (typeof TOPICS)[number]; partition: number; replicas: number[]; log_dirs: string[] }[] =
     [];
@@ -63,9 +64,7 @@ async function createTopics({ bootstrap, id, directories }: Setting, scratch: st
   const file = join(scratch, 'plan.json');
   writeFileSync(file, JSON.stringify({ version: 1, partitions }));
   await kafkaTool('kafka-reassign-partitions', bootstrap, '--reassignment-json-file', file, '--execute');
-  await until('the replicas to be in their log directories', BOUND_MS, () =>
-    partitions.every(({ topic, partition }) => existsSync(join(directories[topic], `${topic}-${partition}`))),
-  );
+  return partitions.map(({ topic, partition }) => join(directories[topic], `${topic}-${partition}`));
 }
 
 const isInIsr = (id: number) => (partition: KcatPartition) => partition.isrs.some((member) => member.id === id);
@@ -95,12 +94,14 @@ export async function measureFrozenDirectory(setting: Setting) {
   const directory = temporaryDirectory('milena-frozen-directory');
   const loads: Load[] = [];
   try {
-    await createTopics(setting, directory);
+    const replicaPaths = await createTopics(setting, directory);
     for (const topic of TOPICS) {
       const options = { bootstrap, topic, producer: topic, partitions: PARTITIONS, rate: RECORDS_PER_SECOND };
       loads.push(await startLoad({ ...options, directory }));
     }
     await until('the first writes', BOUND_MS, () => loads.every((load) => load.rows().length > RECORDS_PER_SECOND));
+    // Milena creates the directory of a replica with its first record.
+    await until('the replicas to be in their log directories', BOUND_MS, () => replicaPaths.every(existsSync));
     const baselineFromMs = monotonicMs();
     await delay(BASELINE_MS);
     const { fromMs, toMs, ...roles } = await freeze(setting);
