@@ -103,7 +103,8 @@ export async function measureFrozenDirectory(setting: Setting) {
     // Milena creates the directory of a replica with its first record.
     await until('the replicas to be in their log directories', BOUND_MS, () => replicaPaths.every(existsSync));
     const baselineFromMs = monotonicMs();
-    await delay(BASELINE_MS);
+    // The last records of the baseline must be acknowledged before the freeze.
+    await delay(BASELINE_MS + 2_000);
     const { fromMs, toMs, ...roles } = await freeze(setting);
     for (const topic of TOPICS) {
       await until(`broker ${id} in every ISR of ${topic}`, BOUND_MS, async () =>
