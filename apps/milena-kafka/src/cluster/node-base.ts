@@ -60,7 +60,7 @@ export async function createNodeBase(around: ClusterEnvironment, { nodeId, serve
     tracer: noTracer,
     meter: noMeter,
     random: createNodeRandom(),
-    stateStores: createMemoryStateStores(),
+    writeBehind: undefined, stateStores: createMemoryStateStores(),
     compressor: createNodeCompressor(PORTABLE_CODECS),
     logger: stderrLogger(options.log, { node: nodeId }),
   };

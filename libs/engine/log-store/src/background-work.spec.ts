@@ -31,7 +31,7 @@ async function started(write: (log: PartitionLog) => unknown, config: LogConfig 
   const writer = createMemoryDiskWriter({ disk, timers, latencyMs: () => 1 });
   const ports = { target: disk, writer, pool: new FilePool(1000), clock, timers, logger: silentLogger };
   const writeBehind = (options: { root: string; bufferBytes: number }) =>
-    createWriteBehindDisk({ ...ports, ...options });
+    createWriteBehindDisk({ onBlockingRead: undefined, ...ports, ...options });
   const directory = await time.resolve(openDirectory(disk, time, { config, writeBehind }));
   return { time, disk, directory, queue: directory.queue, log: directory.get(ORDERS)! };
 }

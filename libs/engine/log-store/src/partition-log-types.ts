@@ -10,10 +10,10 @@ import type { FoundRecord } from './find-by-timestamp';
 export interface PartitionLogOptions {
   readonly disk: Disk;
   /** The queue of `disk`, if that is a `QueuedDisk`. */
-  readonly queue?: DiskQueue | undefined;
+  readonly queue: DiskQueue | undefined;
   readonly clock: Clock;
   /** With them, `prepareTruncation` and `prepareMirroring` yield to the event loop even if all their bytes are in memory. */
-  readonly timers?: Timers | undefined;
+  readonly timers: Timers | undefined;
   readonly logger: Logger;
   /** Path of the partition directory. It is created if missing. `PartitionLog.renameTo` changes it. */
   dir: string;

@@ -35,7 +35,7 @@ function queuedLog(overrides: Partial<PartitionLogOptions> = {}, memory?: Memory
   target.makeDirectory('/data');
   const writer = createMemoryDiskWriter({ disk: target, timers });
   const parts = { target, writer, pool: new FilePool(100), clock, timers, logger: silentLogger };
-  const { disk, queue } = createWriteBehindDisk({ ...parts, root: '/data', bufferBytes });
+  const { disk, queue } = createWriteBehindDisk({ onBlockingRead: undefined, ...parts, root: '/data', bufferBytes });
   const log = open(target, { disk, queue, timers, ...overrides });
   queue.start();
   /** Waits until `prepare` has nothing left to do, and returns how often it had. */

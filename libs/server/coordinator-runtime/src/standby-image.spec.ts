@@ -15,7 +15,7 @@ const EMPTY: ImageAt<string> = { image: '', ...LOG_BEGINNING };
 
 function openLog(time: VirtualTime, disk = createMemoryDisk(), cleanShutdown = false): PartitionLog {
   return openPartitionLog({
-    disk,
+ queue: undefined, timers: undefined,    disk,
     clock: time.clock,
     logger: silentLogger,
     dir: DIR,

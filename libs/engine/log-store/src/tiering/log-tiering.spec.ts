@@ -518,7 +518,7 @@ describe('a restart at the remote end', () => {
       recoveryRules: undefined,
       onRecoveryPointLowered() {},
     };
-    const log = newPartitionLog({ ...options, ...place, ...recovery });
+    const log = newPartitionLog({ queue: undefined, timers: undefined, ...options, ...place, ...recovery });
     expect(log.tiering.activeSinceMs(at(0))).toBeUndefined();
     await log.tiering.restartAt(await base());
     expect(open(options.disk).logEndOffset).toBe(20);

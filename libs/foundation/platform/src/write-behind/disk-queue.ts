@@ -103,7 +103,7 @@ export function inlineQueue(disk: Disk): DiskQueue {
 export interface DiskPlatform {
   readonly disk: Disk;
   /** Starts a writer thread for a directory tree. Throws DiskError. Undefined in a process that writes on its event loop. */
-  readonly writeBehind?: ((options: DiskQueueOptions) => QueuedDisk) | undefined;
+  readonly writeBehind: ((options: DiskQueueOptions) => QueuedDisk) | undefined;
 }
 
 /** Returns the disk through which the owner of a directory tree uses it. Throws DiskError. */

@@ -16,7 +16,7 @@ function setUp({ bufferBytes = 1024, seed = 1, prepare = (_disk: Disk): void => 
   prepare(target);
   const writer = createMemoryDiskWriter({ disk: target, timers, random: createSeededRandom(seed), latencyMs: () => 1 });
   const ports = { target, writer, clock, timers, logger: silentLogger, pool: new FilePool(2) };
-  const { disk, queue } = createWriteBehindDisk({ ...ports, root: ROOT, bufferBytes });
+  const { disk, queue } = createWriteBehindDisk({ onBlockingRead: undefined, ...ports, root: ROOT, bufferBytes });
   const events: string[] = [];
   queue.listen({
     onOutOfSpace: ({ code }) => void (events.at(-1) === code || events.push(code)),
@@ -52,7 +52,7 @@ describeDiskContract('a write-behind disk during the startup', () => {
   target.makeDirectory(ROOT);
   const writer = createMemoryDiskWriter({ disk: target, timers });
   const ports = { target, writer, clock, timers, logger: silentLogger, pool: new FilePool(2) };
-  const { disk } = createWriteBehindDisk({ ...ports, root: ROOT, bufferBytes: 64 });
+  const { disk } = createWriteBehindDisk({ onBlockingRead: undefined, ...ports, root: ROOT, bufferBytes: 64 });
   return { disk, dir: ROOT, settle: (promise) => promise, cleanUp: () => undefined };
 });
 

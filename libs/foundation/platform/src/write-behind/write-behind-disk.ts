@@ -20,7 +20,7 @@ export interface WriteBehindOptions extends DiskQueueOptions, Omit<ChangeQueueOp
   /** The descriptors that the files opened `onDemand` share with those of the whole process. */
   readonly pool: FilePool;
   /** Called when the event loop is about to wait for a read of the file at `path`. */
-  readonly onBlockingRead?: ((path: string) => void) | undefined;
+  readonly onBlockingRead: ((path: string) => void) | undefined;
 }
 
 /** Puts a queue and a writer thread in front of a directory tree (decision 96). Throws DiskError. */

@@ -61,7 +61,7 @@ export class GatewayFixture {
         ...this.time,
         random,
         disk: createMemoryDisk(),
-        stateStores: createMemoryStateStores(),
+        writeBehind: undefined, stateStores: createMemoryStateStores(),
         compressor: memoryCompressor,
         logger: createRecordingLogger(),
         tracer: noTracer,

@@ -138,6 +138,7 @@ function openLog(options: OpenMetadataLogOptions, snapshots: readonly OffsetAndE
     disk,
     queue,
     clock,
+    timers: undefined,
     logger,
     dir,
     topicPartition: METADATA_PARTITION,

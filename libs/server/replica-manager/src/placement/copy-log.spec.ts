@@ -7,7 +7,7 @@ import { completeCopy, copySlice } from './copy-log';
 
 function openLog(disk: MemoryDisk): PartitionLog {
   return openPartitionLog({
-    disk,
+ queue: undefined, timers: undefined,    disk,
     clock: createVirtualTime().clock,
     logger: silentLogger,
     dir: '/data/orders-0',

@@ -178,6 +178,8 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
       ...processTime,
       random,
       disk,
+      // Only the log directories get one.
+      writeBehind: undefined,
       stateStores,
       compressor: this.compressor,
       logger,
@@ -247,7 +249,7 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
       const thread = createPausableTimers(timers);
       this.#writers.set(`${id}:${options.root}`, thread);
       const writer = createMemoryDiskWriter({ disk, timers: thread.timers, latencyMs: () => 0.05 });
-      return createWriteBehindDisk({ ...options, target: disk, writer, pool, clock, timers, logger });
+      return createWriteBehindDisk({ onBlockingRead: undefined, ...options, target: disk, writer, pool, clock, timers, logger });
     };
   }
 
