@@ -70,7 +70,10 @@ export interface DiskFile {
   readonly path: string;
   /** Current length of the file. */
   size(): number;
-  /** The position from which this process has the file in its own memory. 0 if `pread` relies on the page cache instead. */
+  /**
+   * The position from which this process has the file in its own memory. 0 if `pread` relies on the page cache instead.
+   * Never throws, and also works after `close`.
+   */
   cachedFrom(): number;
   /**
    * Reads into `target` from `position` and returns the byte count, which is less than the length of `target` only at

@@ -13,6 +13,8 @@ import type { FilePool, PoolMember } from './file-pool';
 export class PooledFile implements DiskFile, PoolMember {
   wasUsedAgain = false;
   #file: DiskFile | undefined;
+  /** The file as it was first opened. Its cache belongs to the file, and outlives the descriptor. */
+  readonly #first: Pick<DiskFile, 'cachedFrom'>;
   /** Whether the file was modified since the last sync started. */
   #isDirty = false;
   #isClosed = false;
@@ -28,7 +30,7 @@ export class PooledFile implements DiskFile, PoolMember {
     open: () => DiskFile,
     private readonly reopen: () => DiskFile,
   ) {
-    this.#file = pool.admit(this, open);
+    this.#first = this.#file = pool.admit(this, open);
   }
 
   size(): number {
@@ -36,7 +38,7 @@ export class PooledFile implements DiskFile, PoolMember {
   }
 
   cachedFrom(): number {
-    return this.#opened().cachedFrom();
+    return this.#first.cachedFrom();
   }
 
   pread(target: Buffer, position: number): number {

@@ -57,6 +57,16 @@ describeDiskContract('a write-behind disk during the startup', () => {
 });
 
 describe('a write-behind disk', () => {
+  it('reports the cache of an evicted file without reopening it, which a failed queue would reject', () => {
+    const { disk, queue } = setUp();
+    const [evicted] = ['a', 'b', 'c', 'd'].map((name) =>
+      disk.open(`${ROOT}/${name}`, { create: true, onDemand: true }),
+    );
+    const { queued } = queue;
+    expect(evicted?.cachedFrom()).toBe(0);
+    expect(queue.queued).toBe(queued);
+  });
+
   it('touches the disk only when its writer runs, and reports that', async () => {
     const { time, target, disk, queue } = setUp();
     target.stall();
