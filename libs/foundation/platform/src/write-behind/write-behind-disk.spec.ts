@@ -57,6 +57,18 @@ describeDiskContract('a write-behind disk during the startup', () => {
 });
 
 describe('a write-behind disk', () => {
+  it('shows the corruption of a cached file to a read that skips the cache', async () => {
+    const { time, target, disk, queue } = setUp();
+    const file = disk.open(`${ROOT}/a`, { create: true, onDemand: true });
+    file.pwrite(Buffer.from('b'), 0);
+    await time.resolve(Promise.resolve(queue.drained()));
+    target.flipBits(file.path, 0, 1);
+    file.pwrite(Buffer.from('x'), 1);
+    const bytes = Buffer.alloc(2);
+    await time.resolve(file.read(bytes, 0, { skipsCache: true }));
+    expect(bytes.toString()).toBe('cx');
+  });
+
   it('reports the cache of an evicted file without reopening it, which a failed queue would reject', () => {
     const { disk, queue } = setUp();
     const [evicted] = ['a', 'b', 'c', 'd'].map((name) =>
