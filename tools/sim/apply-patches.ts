@@ -1,5 +1,5 @@
 // Applies the patches of planted bugs to the text of a source file. patches/README.md describes the format.
-import type { ProfileName } from './tasks.ts';
+import type { ProfileName, WriteMode } from './tasks.ts';
 
 export interface Patch {
   file: string;
@@ -12,6 +12,7 @@ export interface Patch {
 export interface PatchedBug {
   bug: string;
   profile?: ProfileName;
+  writes?: WriteMode;
   randomRunsFrom?: number;
   spec?: string;
   patches: Patch[];

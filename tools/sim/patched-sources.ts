@@ -12,6 +12,7 @@ import { MIRROR_BUGS } from './patches/mirror.ts';
 import { RAFT_BUGS } from './patches/raft.ts';
 import { SCHEMA_REGISTRY_BUGS } from './patches/schema-registry.ts';
 import { TIERED_STORAGE_BUGS } from './patches/tiered-storage.ts';
+import { WRITER_BUGS } from './patches/writer.ts';
 import { ZOOKEEPER_BUGS } from './patches/zookeeper.ts';
 
 export const root = join(import.meta.dirname, '..', '..');
@@ -27,6 +28,7 @@ export const PATCHED_BUGS = [
   ...SCHEMA_REGISTRY_BUGS,
   ...TIERED_STORAGE_BUGS,
   ...MIRROR_BUGS,
+  ...WRITER_BUGS,
   ...ZOOKEEPER_BUGS,
 ];
 

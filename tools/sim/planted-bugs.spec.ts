@@ -5,6 +5,7 @@ import { BALANCING_BUGS } from './patches/balancing.ts';
 import { BROKER_BUGS } from './patches/broker.ts';
 import { MIGRATION_BUGS } from './patches/migration.ts';
 import { RAFT_BUGS } from './patches/raft.ts';
+import { WRITER_BUGS } from './patches/writer.ts';
 
 describe('a patch', () => {
   it('matches regardless of white space, comments and trailing commas', () => {
@@ -35,7 +36,7 @@ describe('a patch', () => {
 });
 
 it('gives each planted bug a unique name and a test that must catch it', () => {
-  const bugs = [...RAFT_BUGS, ...BROKER_BUGS, ...BALANCING_BUGS, ...MIGRATION_BUGS];
+  const bugs = [...RAFT_BUGS, ...BROKER_BUGS, ...BALANCING_BUGS, ...MIGRATION_BUGS, ...WRITER_BUGS];
   expect(new Set(bugs.map(({ bug }) => bug)).size).toBe(bugs.length);
   expect(bugs.filter(({ profile, randomRunsFrom, spec }) => (profile ?? randomRunsFrom ?? spec) === undefined)).toEqual(
     [],

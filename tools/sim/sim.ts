@@ -6,6 +6,7 @@
 //   --seed N         this one alone; when it fails, what its nodes logged is printed
 //   --profile NAME   quorum, controller, zookeeper, cluster, bit-rot, fencing, kafka-client, schema-registry,
 //                    tiered-storage, tiering-operator, mirror, balancing, machines, zookeeper-mode or migration alone
+//   --writes MODE    queued (writer threads) or inline; by default a planted bug has its own mode, and otherwise the seed decides
 //   --determinism    every seed four times (determinism.ts): the event hashes must be equal
 //   --planted        plants each bug alone and runs its known seed, then up to 1000 others (--seeds) until it is caught
 //   --record         with --planted: writes the seed that caught each bug to planted-seeds.json
@@ -35,7 +36,7 @@ import { checkDeterminism } from './determinism.ts';
 import { PATCHED_BUGS, patchPlugin } from './patched-sources.ts';
 import { Reach } from './reach.ts';
 import { shrinkSeed } from './shrink.ts';
-import type { CrashTask, Logging, ProfileName, ReportOf, SeedTask, Simulation, Task } from './tasks.ts';
+import type { CrashTask, Logging, ProfileName, ReportOf, SeedTask, Simulation, Task, WriteMode } from './tasks.ts';
 import { createWorkers } from './workers.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
@@ -50,10 +51,12 @@ const SHARE_PLAYED_MIN = 0.2;
 /** The result of a run of at least this many fresh seeds is recorded. The gate runs at most 100 at a time. */
 const LONG_RUN_SEEDS = 1_000;
 const CRASH_MODES = ['keep', 'lose-unsynced', 'tear'] as const;
+const WRITE_MODES = ['queued', 'inline'] as const;
 
 interface Bug {
   bug: string;
   profile: ProfileName;
+  writes?: WriteMode | undefined;
 }
 
 /** An entry of regressions.json. */
@@ -68,6 +71,7 @@ function readFlags() {
         minutes: { type: 'string' },
         seed: { type: 'string' },
         profile: { type: 'string' },
+        writes: { type: 'string' },
         planted: { type: 'boolean', default: false },
         record: { type: 'boolean', default: false },
         regressions: { type: 'boolean', default: false },
@@ -99,6 +103,20 @@ function whole(name: keyof typeof flags, fallback?: number) {
   process.exit(2);
 }
 
+/** The part of a task that `--writes` sets. */
+function writesFlag(): Pick<SeedTask, 'writes'> {
+  if (flags.writes === undefined) return {};
+  const writes = WRITE_MODES.find((each) => each === flags.writes);
+  if (writes !== undefined) return { writes };
+  console.error(`sim: --writes must be ${WRITE_MODES.join(' or ')}, is ${flags.writes}`);
+  process.exit(2);
+}
+
+/** A bug that needs no writer thread runs without one, so that a change of the writer leaves its known seed valid. */
+function taskOf({ bug, profile, writes = 'inline' }: Bug) {
+  return { profile, plantedBug: bug, writes, ...writesFlag() };
+}
+
 const commit = execFileSync('git', ['describe', '--always', '--dirty', '--abbrev=10'], {
   cwd: root,
   encoding: 'utf8',
@@ -106,12 +124,16 @@ const commit = execFileSync('git', ['describe', '--always', '--dirty', '--abbrev
 
 const { startWorker, runAll, endAll } = createWorkers(bundle, whole('workers'));
 
-function printFailure({ profile, seed, plantedBug, script }: SeedTask, { invariant, message, atMs }: Violation) {
+function printFailure(
+  { profile, seed, plantedBug, script, writes }: SeedTask,
+  { invariant, message, atMs }: Violation,
+) {
   const what = `${profile} ${script === undefined ? 'seed' : 'script, seed'} ${seed}`;
   console.log(`FAILED ${what}, commit ${commit}, at ${atMs.toFixed(1)} ms of virtual time`);
   console.log(`  ${invariant}: ${message}`);
   if (script !== undefined) return;
-  const command = `npm run sim -- --profile ${profile} --seed ${seed}${plantedBug ? ` --bug "${plantedBug}"` : ''}`;
+  const options = `${writes ? ` --writes ${writes}` : ''}${plantedBug ? ` --bug "${plantedBug}"` : ''}`;
+  const command = `npm run sim -- --profile ${profile} --seed ${seed}${options}`;
   console.log(`  replay: ${command}`);
   console.log(`  shrink: ${command} --shrink`);
 }
@@ -125,7 +147,9 @@ function readRegressions(profiles: ProfileName[]) {
 function seedsToRun(profiles: ProfileName[]) {
   const from = whole('from');
   const count = whole('seeds', 100);
-  return profiles.flatMap((profile) => Array.from({ length: count }, (_, index) => ({ profile, seed: from + index })));
+  return profiles.flatMap((profile) =>
+    Array.from({ length: count }, (_, index) => ({ profile, seed: from + index, ...writesFlag() })),
+  );
 }
 
 /** A scenario with a planted bug must still catch that bug, and must pass without it. */
@@ -167,6 +191,7 @@ async function runSeeds(
   const endsAt = flags.minutes === undefined ? Infinity : started + whole('minutes') * 60_000;
   const reach = new Reach(rareStates);
   const totals = { seeds: 0, simulatedMs: 0, acknowledged: 0, bitFlips: 0, violations: 0 };
+  const blockingReads = new Set<string>();
   let finding: string | undefined;
   const take = (task: SeedTask, report: ReportOf<SeedTask>) => {
     totals.seeds += 1;
@@ -174,6 +199,7 @@ async function runSeeds(
     totals.acknowledged += report.acknowledged;
     totals.bitFlips += report.bitFlips ?? 0;
     reach.add(report);
+    for (const site of report.blockingReads) blockingReads.add(site);
     if (report.violation === undefined) return;
     totals.violations += 1;
     finding ??= `${task.profile} seed ${task.seed}: ${report.violation.invariant}`;
@@ -184,6 +210,7 @@ async function runSeeds(
   if (totals.seeds < tasks.length) console.log(`the time was over after ${totals.seeds} of ${tasks.length} seeds`);
   const seconds = (performance.now() - started) / 1000;
   const isAllReached = reach.report();
+  for (const site of [...blockingReads].sort()) console.log(`blocking read: ${site}`);
   if (totals.bitFlips > 0) console.log(`${totals.bitFlips} bits flipped in closed segments`);
   const speed = Math.round(totals.simulatedMs / 1000 / seconds);
   console.log(
@@ -206,7 +233,7 @@ async function runPlanted(bugs: Bug[], allBugs: Bug[]) {
   const file = join(library, 'planted-seeds.json');
   const known: Record<string, number> = JSON.parse(readFileSync(file, 'utf8'));
   const tasksWith = (seedOf: (bug: string) => number) =>
-    bugs.map(({ bug, profile }) => ({ profile, seed: seedOf(bug), plantedBug: bug }));
+    bugs.map((each) => ({ ...taskOf(each), seed: seedOf(each.bug) }));
   const search = Array.from({ length: cap }, (_, index) => tasksWith(() => index + 1)).flat();
   const caught = new Map<string, SeedReport>();
   const take = ({ plantedBug }: { plantedBug: string }, report: SeedReport) => {
@@ -295,8 +322,8 @@ async function oneTask<Each extends Task>(task: Each) {
 
 /** What to run seeds for: each profile, or with --bug each selected bug. */
 function kindsToRun(bugs: Bug[], profiles: ProfileName[]): Omit<SeedTask, 'seed'>[] {
-  if (flags.bug === undefined) return profiles.map((profile) => ({ profile }));
-  return bugs.map(({ bug, profile }) => ({ profile, plantedBug: bug }));
+  if (flags.bug === undefined) return profiles.map((profile) => ({ profile, ...writesFlag() }));
+  return bugs.map(taskOf);
 }
 
 /** Shrinks the seed that is named, or for each planted bug that is named the first seed that catches it. */
@@ -342,7 +369,7 @@ async function main() {
     return 2;
   }
   const allBugs = [
-    ...PATCHED_BUGS.flatMap(({ bug, profile }) => (profile === undefined ? [] : { bug, profile })),
+    ...PATCHED_BUGS.flatMap(({ bug, profile, writes }) => (profile === undefined ? [] : { bug, profile, writes })),
     ...PLANTED_BUGS,
   ];
   const bugs = allBugs.filter(({ bug, profile }) => profiles.includes(profile) && bug.includes(flags.bug ?? ''));

@@ -1,11 +1,13 @@
 // What tools/sim sends to its worker processes, and what they send back.
 import type * as simulation from '@milena/simulation';
-import type { CrashReport, Profile, Script, SeedReport } from '@milena/simulation';
+import type { CrashReport, Profile, RunOptions, Script, SeedReport } from '@milena/simulation';
 
 /** The exports of the simulation's bundle. */
 export type Simulation = typeof simulation;
 
 export type ProfileName = Profile['name'];
+
+export type WriteMode = NonNullable<RunOptions['writes']>;
 
 export interface Logging {
   /** The lowest level of the nodes' log lines that is recorded. Default: none are. */
@@ -19,6 +21,8 @@ export interface SeedTask extends Logging {
   seed: number;
   plantedBug?: string;
   script?: Script;
+  /** Default: the seed decides. */
+  writes?: WriteMode;
   /** Return the run's choices, which are large. Otherwise the report has none. */
   withChoices?: boolean;
 }
@@ -32,4 +36,6 @@ export interface CrashTask extends Logging {
 
 export type Task = SeedTask | CrashTask;
 
-export type ReportOf<Each extends Task> = (Each extends CrashTask ? CrashReport : SeedReport) & { log?: string[] };
+export type ReportOf<Each extends Task> = (Each extends CrashTask
+  ? CrashReport
+  : SeedReport & { blockingReads: string[] }) & { log?: string[] };

@@ -25,11 +25,12 @@ import { DiskCorruption } from './faults/disk-corruption';
 import { DiskErrorInjector } from './faults/disk-error-injector';
 import type { SyncedFile } from './faults/fault-action';
 import { TRUE_CLOCK, type ClockError } from './faults/fault-mix';
+import { ProcessWriters, type ProcessWritersOptions } from './process-writers';
 import { ViolationFound } from './violation';
 import { withMethods } from './with-methods';
 import type { World } from './world';
 
-/** Maximum number of files that a process keeps open, not counting those that it opens briefly. */
+/** Maximum number of files that a process keeps open, apart from brief uses. It is so low that files are reopened constantly. */
 const OPEN_FILES_MAX = 3;
 
 /** The platform and network of one incarnation of a process. Only the disk outlives the incarnation. */
@@ -72,6 +73,9 @@ export class Machine {
   readonly #pausable: PausableTimers;
   readonly #diskErrors: DiskErrorInjector;
   #incarnation: { readonly time: ProcessTime; readonly network: NetworkProcess; alive: boolean } | undefined;
+  #writers: ProcessWriters | undefined;
+  /** The files in which `flipBits` has flipped bits. */
+  readonly #flipped = new Set<string>();
   #incarnations = 0;
   #pausedUntil = 0;
   #jumpedMs = 0;
@@ -164,23 +168,52 @@ export class Machine {
     const random = world.random.fork(`${host} life ${this.#incarnations}`);
     const { clock, timers } = time;
     const { stateStores } = this;
-    const disk = this.#diskOf(incarnation);
+    const target = this.#diskOf(incarnation);
+    const pool = new FilePool(OPEN_FILES_MAX);
+    this.#writers = this.#createWriters({ clock, timers, target, pool, random: random.fork('writers') });
+    const disks = { disk: limitOpenFiles(target, pool), writeBehind: this.#writers?.writeBehind };
     const outputs = { logger, tracer: noTracer, meter: noMeter };
-    const platform: Platform = { clock, timers, random, disk, stateStores, compressor: memoryCompressor, ...outputs };
+    const platform: Platform = {
+      clock,
+      timers,
+      random,
+      stateStores,
+      compressor: memoryCompressor,
+      ...disks,
+      ...outputs,
+    };
     this.options.start({ platform, network: incarnation.network, isAlive: () => incarnation.alive });
   }
 
+  #createWriters(process: Pick<ProcessWritersOptions, 'clock' | 'timers' | 'target' | 'pool' | 'random'>) {
+    const { world, host, logger } = this.options;
+    const settings = world.queuedWrites;
+    const isCorrupted = (path: string): boolean => this.#flipped.has(path) || this.decay.isChanged(path);
+    return settings && new ProcessWriters({ ...process, world, host, logger, settings, disk: this.disk, isCorrupted });
+  }
+
   /**
-   * Returns the disk as one process sees it. Its descriptor limit is so low that files are reopened constantly, and it
-   * opens no file after the process has exited.
+   * Returns the disk on which a checker finds `path` as the running process sees it, with its queued changes applied.
+   * `disk` has only what the kernel has.
    */
+  filesAt(path: string): MemoryDisk {
+    return this.#writers?.expectedAt(path) ?? this.disk;
+  }
+
+  /** Flips bits of one byte of a file, without the knowledge of the process. */
+  flipBits(path: string, position: number, mask: number): void {
+    this.#flipped.add(path);
+    this.disk.flipBits(path, position, mask);
+  }
+
+  /** Returns the disk as one process sees it. It opens no file after the process has exited. */
   #diskOf(incarnation: { readonly alive: boolean }): Disk {
     const seen = this.#diskErrors.seenByProcess(this.disk);
     const open: Disk['open'] = (path, options) => {
       if (!incarnation.alive) throw new DiskError('EBADF', path, 'open');
       return seen.open(path, options);
     };
-    return limitOpenFiles(withMethods(seen, { open }), new FilePool(OPEN_FILES_MAX));
+    return withMethods(seen, { open });
   }
 
   /** Simulates kill -9 (`keep`) or a power loss (the other modes). Does nothing if the machine is down. */
@@ -189,6 +222,8 @@ export class Machine {
     if (incarnation === undefined) return;
     this.options.world.note(`crash ${this.host} ${mode}`);
     this.resume();
+    if (this.#writers?.hasQueuedWrites === true) this.options.world.mark('a process ended with queued writes');
+    this.#writers = undefined;
     this.#incarnation = undefined;
     incarnation.alive = false;
     incarnation.time.end();
@@ -251,6 +286,16 @@ export class Machine {
     if (this.#incarnation !== undefined) this.#diskErrors.failNextRead(file);
   }
 
+  /** Fails the next write of a file whose path contains `pathIncludes`. The process may exit, and loses no page cache. */
+  failNextWrite(pathIncludes: string): void {
+    if (this.#incarnation !== undefined) this.#diskErrors.failNextWrite(pathIncludes);
+  }
+
+  /** Whether a write of `failNextWrite` has failed in the current process. */
+  get hasFailedWrite(): boolean {
+    return this.#diskErrors.hasFailedWrite;
+  }
+
   /** Drops the volume under the running process. However the process ends, only a prefix of its unsynced data remains. */
   dropVolume(): void {
     if (this.#incarnation !== undefined) this.#diskErrors.dropVolume();
@@ -261,7 +306,7 @@ export class Machine {
     return this.#diskErrors.hasDroppedVolume;
   }
 
-  /** Stalls the disk: no sync or asynchronous read completes for `forMs`. */
+  /** Stalls the disk: no queued change, sync or asynchronous read completes for `forMs`. */
   stallDisk(forMs: number): void {
     if (this.#incarnation !== undefined) this.#diskErrors.stall(forMs);
   }

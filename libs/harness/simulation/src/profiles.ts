@@ -1,5 +1,3 @@
-import type { Script } from './choices/script';
-import type { LogSink } from './world-log';
 import { PLANTED_BUGS, type PlantedBug } from './planted-bugs';
 import type { ProfileName } from './profile-name';
 import { runBalancingSeed } from './profiles/balancing-profile';
@@ -19,15 +17,12 @@ import { runTieringOperatorSeed } from './profiles/tiering-operator-profile';
 import { runZookeeperModeSeed } from './profiles/zookeeper-mode-profile';
 import { runZookeeperSeed } from './profiles/zookeeper-profile';
 import type { SeedReport } from './seed-report';
+import type { WorldOptions } from './world';
 
 /** The options of a run, apart from its seed. */
-export interface RunOptions {
+export interface RunOptions extends WorldOptions {
   /** Name of one of `PLANTED_BUGS`. */
   readonly plantedBug?: PlantedBug['bug'];
-  /** Receives the log output of the nodes. */
-  readonly onLog?: LogSink;
-  /** A script to replay. Without one, all settings and actions are generated from the seed. */
-  readonly script?: Script;
 }
 
 /** A kind of cluster with its workload, faults and checkers. */

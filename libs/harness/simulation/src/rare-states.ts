@@ -10,6 +10,16 @@ const OF_DISKS = [
   'a sector of a log was lost',
 ] as const;
 
+/** Rare states of the writer threads of brokers. */
+const OF_WRITERS = [
+  'a process ended for failed write',
+  'a process ended with queued writes',
+  'a queued write failed',
+  'a queued write ran out of space',
+  'a queued write was overdue',
+  'a write buffer was full',
+] as const;
+
 /** Rare states of Raft and the metadata log. */
 const OF_QUORUM = [
   'a leader was elected while nothing was committed',
@@ -177,7 +187,15 @@ export const RARE_STATES = {
   quorum: [...FAULT_MARKS, ...MACHINE_FAULT_MARKS, ...OF_DISKS, ...OF_QUORUM],
   controller: [...FAULT_MARKS, ...MACHINE_FAULT_MARKS, ...OF_ELECTIONS, ...OF_CONTROLLER],
   zookeeper: FAULT_MARKS,
-  cluster: [...FAULT_MARKS, ...MACHINE_FAULT_MARKS, ...OF_DISKS, ...OF_ELECTIONS, ...OF_REPLICAS, ...OF_SHARE_GROUPS],
+  cluster: [
+    ...FAULT_MARKS,
+    ...MACHINE_FAULT_MARKS,
+    ...OF_DISKS,
+    ...OF_WRITERS,
+    ...OF_ELECTIONS,
+    ...OF_REPLICAS,
+    ...OF_SHARE_GROUPS,
+  ],
   'bit-rot': ['bit rot on a leader', 'bit rot on a follower', 'bit rot outside the CRC', 'bit rot on several brokers'],
   fencing: [
     'a firewall rejects a broker',

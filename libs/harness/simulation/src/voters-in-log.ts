@@ -15,7 +15,8 @@ export interface LoggedVoters {
 
 /** A node's metadata log, and the static voters that apply until the log has a voter set. */
 export interface VotingLog {
-  readonly disk: Disk;
+  /** Returns the disk that has the log with its queued changes. */
+  files(): Disk;
   readonly dir: string;
   readonly staticVoters?: (() => readonly VoterEntry[]) | undefined;
 }
@@ -81,11 +82,14 @@ export class VotersInLog {
   }
 
   #isFileThere(): boolean {
-    return this.#file !== '' && this.log.disk.exists(`${this.log.dir}/${this.#file}`);
+    return this.#file !== '' && this.log.files().exists(`${this.log.dir}/${this.#file}`);
   }
 
   #listFiles(): readonly string[] {
-    return this.log.disk.list(this.log.dir).filter((name) => name.endsWith('.log'));
+    return this.log
+      .files()
+      .list(this.log.dir)
+      .filter((name) => name.endsWith('.log'));
   }
 
   #readOn(files: readonly string[], found: LoggedVoters[]): void {
@@ -94,7 +98,7 @@ export class VotersInLog {
 
   #readFile(name: string, found: LoggedVoters[]): void {
     if (name !== this.#file) [this.#file, this.#position] = [name, 0];
-    const read = readVoters(contentFrom(this.log.disk, `${this.log.dir}/${name}`, this.#position), found);
+    const read = readVoters(contentFrom(this.log.files(), `${this.log.dir}/${name}`, this.#position), found);
     this.#position += read.bytes;
     this.#readEnd = read.end ?? this.#readEnd;
   }
@@ -105,7 +109,9 @@ export function votersOnDisk(log: VotingLog): readonly LoggedVoters[] {
   return new VotersInLog(log).upTo(0);
 }
 
-function inherited({ disk, dir, staticVoters }: VotingLog, files: readonly string[]): readonly LoggedVoters[] {
+function inherited(log: VotingLog, files: readonly string[]): readonly LoggedVoters[] {
+  const { dir, staticVoters } = log;
+  const disk = log.files();
   const [offset, found] =
     Number.parseInt(files[0] ?? '0', 10) === 0
       ? [-1, readBootstrapCheckpoint(disk, dir)?.voters]

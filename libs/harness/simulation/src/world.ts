@@ -11,6 +11,7 @@ import {
 import { Choices } from './choices/choices';
 import type { Script } from './choices/script';
 import { EventHash } from './event-hash';
+import { drawQueuedWrites, type QueuedWrites, type WriteMode } from './queued-writes';
 import type { RareState } from './rare-states';
 import { ViolationFound, type Violation } from './violation';
 import { createWorldLogger, type LogSink } from './world-log';
@@ -23,6 +24,9 @@ export interface World {
   readonly random: SeededRandom;
   /** Records the run's settings and actions. Every decision that a script should control goes through it. */
   readonly choices: Choices;
+  /** The settings of the writer threads; undefined if the processes write on their event loops. */
+  readonly queuedWrites: QueuedWrites | undefined;
+  readonly onBlockingRead: WorldOptions['onBlockingRead'];
   readonly network: MemoryNetwork;
   readonly hash: EventHash;
   /** Logger of all nodes; its lines carry virtual time. */
@@ -57,10 +61,14 @@ export interface WorldOptions {
   readonly onLog?: LogSink;
   /** A script to replay. Without one, all settings and actions are generated from the seed. */
   readonly script?: Script;
+  /** Default: the seed decides. A script has its own setting. */
+  readonly writes?: WriteMode;
+  /** Called within each `pread` that makes a process with writer threads wait for its disk. */
+  readonly onBlockingRead?: () => void;
 }
 
 /** Creates a world that is fully determined by its seed and optional script. */
-export function createWorld(seed: number, { onLog, script }: WorldOptions = {}): World {
+export function createWorld(seed: number, { onLog, script, writes, onBlockingRead }: WorldOptions = {}): World {
   const time = createVirtualTime();
   const random = createSeededRandom(seed);
   const hash = new EventHash();
@@ -81,6 +89,7 @@ export function createWorld(seed: number, { onLog, script }: WorldOptions = {}):
       for (const observe of observers) observe(delivery);
     },
   });
+  const choices = new Choices(time, script);
   let violation: Violation | undefined;
   return {
     get violation() {
@@ -89,7 +98,9 @@ export function createWorld(seed: number, { onLog, script }: WorldOptions = {}):
     hostPrefix: '',
     time,
     random,
-    choices: new Choices(time, script),
+    choices,
+    queuedWrites: drawQueuedWrites(random.fork('queued writes'), choices, writes),
+    onBlockingRead,
     network,
     hash,
     logger,

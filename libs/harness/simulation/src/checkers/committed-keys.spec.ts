@@ -31,7 +31,7 @@ function isViolation(change: Change, contents: readonly Buffer[], { lastEpoch = 
   disk.makeDirectory('/t-0');
   const state = { dir: '/t-0', firstDirtyOffset: ZERO_OFFSET, logEndOffset: ZERO_OFFSET, truncations: 0 };
   let log = { ...state, epochAt: () => lastEpoch, producers: () => [] };
-  const broker = { host: 'broker', machine: { disk }, replica: () => log };
+  const broker = { host: 'broker', machine: { filesAt: () => disk }, replica: () => log };
   const checker = new CommittedKeys(world, [broker], [{ topic: 't', partition: 0 }]);
   for (const [index, content] of contents.entries()) {
     disk.removeFile('/t-0/0.log');

@@ -16,7 +16,7 @@ export type WatchedLog = Pick<
 /** A broker, as far as `CommittedKeys` reads it. */
 export interface WatchedBroker {
   readonly host: string;
-  readonly machine: { readonly disk: Disk };
+  readonly machine: { filesAt(path: string): Disk };
   replica(partition: TopicPartition): WatchedLog | undefined;
 }
 
@@ -53,7 +53,7 @@ export class CommittedKeys {
       const { broker, partition, seen } = replica;
       const log = broker.replica(partition);
       if (log === undefined || (seen !== undefined && !hasChanged(log, seen))) continue;
-      const keys = readKeys(broker.machine.disk, log.dir);
+      const keys = readKeys(broker.machine.filesAt(log.dir), log.dir);
       const { firstDirtyOffset, truncations, logEndOffset } = log;
       const state = { firstDirtyOffset, truncations, logEndOffset, openTransactions: openTransactionsOf(log) };
       replica.seen = { log, ...state, keys: keys ?? seen?.keys ?? new Map() };

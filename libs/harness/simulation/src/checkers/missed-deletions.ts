@@ -1,6 +1,7 @@
 import type { PartitionLog } from '@milena/log-store';
 import { NO_OFFSET, topicPartitionName, type Offset, type TopicPartition } from '@milena/model';
 import type { BrokerNode } from '../nodes/broker-node';
+import { newestBatchesFirst } from '../read-log';
 import type { World } from '../world';
 import { compactedKeys, type CompactedKeys } from './compacted-keys';
 
@@ -15,7 +16,9 @@ export function checkNoDeletionMissed(
   for (const partition of partitions) {
     const replicas = brokers.flatMap((broker) => {
       const log = broker.replica(partition);
-      return log === undefined ? [] : [{ host: broker.host, log, keys: keysOf(log), open: openTransactionsOf(log) }];
+      return log === undefined
+        ? []
+        : [{ host: broker.host, log, keys: keysOf(broker, log), open: openTransactionsOf(log) }];
     });
     for (const replica of replicas) {
       for (const other of replicas) {
@@ -32,15 +35,9 @@ export function checkNoDeletionMissed(
   }
 }
 
-function keysOf(log: PartitionLog): CompactedKeys {
-  const batches: Buffer[] = [];
-  for (let from = log.logStartOffset; from < log.logEndOffset;) {
-    const read = log.read({ from, upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true });
-    if (!read.ok || read.value.records.length === 0) break;
-    batches.push(read.value.records);
-    from = read.value.nextOffset;
-  }
-  return compactedKeys(Buffer.concat(batches));
+function keysOf({ machine }: BrokerNode, { dir }: PartitionLog): CompactedKeys {
+  const batches = [...newestBatchesFirst(machine.filesAt(dir), dir)].reverse();
+  return compactedKeys(Buffer.concat(batches.map(({ bytes }) => bytes)));
 }
 
 function openTransactionsOf(log: PartitionLog): readonly Offset[] {

@@ -45,7 +45,7 @@ export async function playScenario(
   { onLog }: Pick<WorldOptions, 'onLog'> = {},
 ): Promise<CrashReport> {
   const script = scenario.cluster && { settings: {}, actions: scenario.cluster.actions };
-  const world = createWorld(SEED, { ...(onLog && { onLog }), ...(script && { script }) });
+  const world = createWorld(SEED, { writes: 'inline', ...(onLog && { onLog }), ...(script && { script }) });
   const fixture = createFixture(world, scenario);
   const { quorum, workload } = fixture;
   const effects = new Effects(world, quorum.machines, crash);

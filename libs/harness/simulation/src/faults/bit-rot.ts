@@ -103,7 +103,7 @@ export class BitRot {
     const { disk } = victim.machine;
     const originals = this.#originals.get(victim);
     if (originals?.has(batch.path) === false) originals.set(batch.path, contentOf(disk, batch.path));
-    disk.flipBits(batch.path, batch.position + (bit >> 3), 1 << (bit % 8));
+    victim.machine.flipBits(batch.path, batch.position + (bit >> 3), 1 << (bit % 8));
     this.flips += 1;
     world.logger.info('flipped bit', { host, partition: topicPartitionName(partition), baseOffset, bit });
     const isLeader = victim.image()?.topicByName(partition.topic)?.partition(index)?.leader === victim.nodeId;

@@ -10,6 +10,7 @@ import { FaultInjector } from './fault-injector';
 import { drawFaultMix } from './fault-mix';
 import { ControlledShutdowns } from './controlled-shutdowns';
 import { SingleLosses } from './single-losses';
+import { WriterFaults } from './writer-faults';
 import type { AlterPartitionFaults } from './alter-partition-faults';
 
 /** Options of `ClusterFaults`. */
@@ -39,6 +40,7 @@ export class ClusterFaults {
   readonly #stops: ControlledShutdowns | undefined;
   readonly #directories: FailingDirectories;
   readonly #failsWrites: boolean;
+  readonly #writers: WriterFaults | undefined;
 
   constructor(private readonly options: ClusterFaultsOptions) {
     const { world, random, promise, controllers, brokers, image, leader } = options;
@@ -64,6 +66,9 @@ export class ClusterFaults {
     this.#directories = new FailingDirectories(world, brokers);
     const failsWrites = isSynced && world.random.fork('writes that fail').chance(0.5);
     this.#failsWrites = world.choices.setting('failing directories', failsWrites, [false]);
+    const { queuedWrites } = world;
+    if (queuedWrites && world.choices.setting('writer faults', world.random.fork('writers').chance(0.5), [false]))
+      this.#writers = new WriterFaults(world, brokers, queuedWrites);
   }
 
   start(): void {
@@ -71,11 +76,13 @@ export class ClusterFaults {
     this.#losses?.start();
     void this.#stops?.run();
     void this.#directories.run(this.#failsWrites);
+    void this.#writers?.run();
   }
 
   heal(): void {
     this.#stops?.heal();
     this.#directories.heal();
+    this.#writers?.heal();
     this.options.strayProposals.heal();
     this.#faults.heal();
     this.#losses?.heal();

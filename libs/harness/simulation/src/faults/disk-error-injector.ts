@@ -16,13 +16,14 @@ export class NoSpaceForRecovery extends Error {
 }
 
 /**
- * Injects disk errors into a machine: failed syncs and reads, stalls and a full disk. A process that gets such an error
+ * Injects disk errors into a machine: failed writes, syncs and reads, stalls and a full disk. A process that gets such an error
  * must exit; it is restarted later.
  */
 export class DiskErrorInjector {
   readonly #random: SeededRandom;
   #isFull = false;
   #hasDroppedVolume = false;
+  #hasFailedWrite = false;
   /** The path whose sync failed in the current process. */
   #failedPath: string | undefined;
   /** The path whose sync failed, set only once the process has received the error. */
@@ -74,6 +75,16 @@ export class DiskErrorInjector {
       times: 1,
       onFired: (path) => this.#syncFailed(path),
     });
+  }
+
+  failNextWrite(pathIncludes: string): void {
+    const onFired = (): void => void (this.#hasFailedWrite = true);
+    this.machine.disk.fail({ operation: 'pwrite', pathIncludes, code: 'EIO', times: 1, onFired });
+  }
+
+  /** Whether a write of `failNextWrite` has failed in the current process. */
+  get hasFailedWrite(): boolean {
+    return this.#hasFailedWrite;
   }
 
   /** Fails every write and sync until the process ends, as a file system does after its device has dropped out. */
@@ -136,15 +147,16 @@ export class DiskErrorInjector {
       error,
     });
     // After a disk error an operator reboots the machine, because its page cache cannot be trusted.
-    this.machine.crash(cause === 'no space' ? 'keep' : 'lose-unsynced');
+    this.machine.crash(cause === 'no space' || cause === 'failed write' ? 'keep' : 'lose-unsynced');
     this.world.time.timers.after(this.#random.below(DOWN_MS_MAX), () => this.machine.start());
     return true;
   }
 
   /** Returns the injected fault that caused `error`, if any. */
-  #causeOf(error: unknown): 'failed sync' | 'failed read' | 'no space' | undefined {
+  #causeOf(error: unknown): 'failed sync' | 'failed read' | 'failed write' | 'no space' | undefined {
     if (this.#failedPath !== undefined || this.#hasDroppedVolume) return 'failed sync';
     if (this.#unread !== undefined && error instanceof DiskError && error.path === this.#unread) return 'failed read';
+    if (this.#hasFailedWrite) return 'failed write';
     // A full disk is fatal only for the metadata log, which voters and observers need in full, and for log recovery
     // that must rebuild an index.
     const isMetadata = error instanceof DiskError && error.isOutOfSpace && error.path.startsWith(METADATA_DIRECTORY);
@@ -155,6 +167,7 @@ export class DiskErrorInjector {
   ended(): void {
     this.machine.disk.clearFaults();
     this.#hasDroppedVolume = false;
+    this.#hasFailedWrite = false;
     this.#failedPath = undefined;
     this.#reportedPath = undefined;
     this.#failsRead = undefined;

@@ -54,7 +54,7 @@ export class FailingDirectories {
     for (const { hasOfflineDirectory, machine } of this.brokers) {
       if (!hasOfflineDirectory) continue;
       this.world.mark('a broker went on without one of its log directories');
-      machine.crash('lose-unsynced');
+      machine.crash(machine.hasFailedWrite && !machine.hasFailedSync ? 'keep' : 'lose-unsynced');
       machine.start();
     }
     this.world.time.timers.after(OFFLINE_CHECK_MS, () => this.#rebootOffline());

@@ -7,6 +7,7 @@ import { topicPartitionName, type Endpoint, type TopicPartition, type Uuid } fro
 import { DiskError, type ObjectStore, type Platform, type ServiceHost } from '@milena/platform';
 import { formatStorage, type MetadataLog } from '@milena/raft-driver';
 import type { WatchedBroker } from '../checkers/acknowledged-records';
+import { WrittenFirst } from '../checkers/written-first';
 import { KAFKA_PACKETS, packetConnectorOf } from '../clients/packet-connector';
 import { serveKafkaClients } from '../clients/serve-kafka-clients';
 import type { AlterPartitionFaults } from '../faults/alter-partition-faults';
@@ -124,6 +125,7 @@ export class BrokerNode implements WatchedBroker {
   readonly machine: Machine;
   /** The broker's client listener. */
   readonly endpoint: Endpoint;
+  readonly #writtenFirst: WrittenFirst | undefined;
   #directoryIds: readonly Uuid[] = [];
   /** The log directories of the current incarnation, after log recovery. */
   #logs: readonly LogDirectory[] = [];
@@ -150,6 +152,7 @@ export class BrokerNode implements WatchedBroker {
       start,
       ...(onRename && { onRename }),
     });
+    this.#writtenFirst = world.queuedWrites && new WrittenFirst(world, this);
   }
 
   /** The broker's inter-broker listener. */
@@ -207,11 +210,11 @@ export class BrokerNode implements WatchedBroker {
   }
 
   /**
-   * Returns a partition's batches from the files; undefined if the broker is down, in log recovery, or has no replica.
+   * Returns a partition's batches, including queued ones; undefined if the broker is down, in log recovery, or has no replica.
    */
   log(topicPartition: TopicPartition): readonly BatchMark[] | undefined {
     const log = this.replica(topicPartition);
-    return log && readLog(this.machine.disk, log.dir);
+    return log && readLog(this.machine.filesAt(log.dir), log.dir);
   }
 
   /** Whether the broker accepts clients. */
@@ -240,6 +243,11 @@ export class BrokerNode implements WatchedBroker {
   failSpareDirectory(): void {
     if (this.#isFormatting) return;
     this.machine.disk.fail({ operation: 'pwrite', pathIncludes: `${SPARE_DIRECTORY}/`, code: 'EIO', times: 1 });
+  }
+
+  /** Fails the next write to the broker's first log directory. */
+  failNextWrite(): void {
+    this.machine.failNextWrite(`${DATA_DIRECTORY}/`);
   }
 
   get host(): string {
@@ -366,7 +374,7 @@ export class BrokerNode implements WatchedBroker {
       registrar,
       controllerChannel: this.#controllerChannel(incarnation, metadataLog, controllers),
       lifecycleChannel: this.#controllerChannel(incarnation, metadataLog, controllers),
-      connector: network.connector,
+      connector: this.#writtenFirst?.watchFetches(network.connector, incarnation.isAlive) ?? network.connector,
       serviceHost: this.#peerServices(incarnation, peers),
       ...directories,
       stateDir: DATA_DIRECTORY,
@@ -384,7 +392,8 @@ export class BrokerNode implements WatchedBroker {
         const groups = plantInGroups(context.groups, port);
         const shares = plantInShares(context.shares, port);
         const transactions = plantInTransactions(context.transactions, port);
-        return createApiHandler({ ...context, groups, shares, transactions }, API_PORTS);
+        const replicaManager = this.#writtenFirst?.watchAppends(context.replicaManager) ?? context.replicaManager;
+        return createApiHandler({ ...context, replicaManager, groups, shares, transactions }, API_PORTS);
       },
       onFatal,
       onConfigured() {},
@@ -403,6 +412,7 @@ export class BrokerNode implements WatchedBroker {
 
   /** Opens the log directories as a real broker does: only a failure of the one with the metadata log is fatal. */
   async #openDirectories(platform: Platform) {
+    const { queuedWrites } = this.options.world;
     const logDirectories: { id: Uuid; logs: LogDirectory }[] = [];
     const unopenedDirectories: string[] = [];
     for (const [index, path] of this.#logDirs.entries()) {
@@ -414,6 +424,7 @@ export class BrokerNode implements WatchedBroker {
           config,
           checkpointIntervalMs: 2000,
           verify: undefined,
+          ...(queuedWrites && { writeBufferBytes: queuedWrites.bufferBytes }),
         });
         if (!opened.ok) throw new Error(opened.error.message);
         logDirectories.push({
@@ -450,7 +461,7 @@ export class BrokerNode implements WatchedBroker {
   }
 
   #config(keys: BrokerProgram['keys']) {
-    const { nodeId, clusterId, rack, machineId } = this.options;
+    const { world, nodeId, clusterId, rack, machineId } = this.options;
     const { host } = this.endpoint;
     const listener = (name: string, port: number) => ({ name, host, port, securityProtocol: 'PLAINTEXT' as const });
     return {
@@ -461,6 +472,7 @@ export class BrokerNode implements WatchedBroker {
       ...(rack === undefined ? {} : { rack }),
       server: simulatedConfig({
         ...BROKER_KEYS,
+        ...(world.queuedWrites && { 'log.dir.stall.timeout.ms': `${world.queuedWrites.stallTimeoutMs}` }),
         ...keys,
         ...(machineId && { 'broker.machine.id': machineId }),
         'node.id': `${nodeId}`,

@@ -214,7 +214,7 @@ export class ControllerNode {
   /** Returns the batches in the log files; undefined while the node is down, recovering or corrupt. */
   log(): readonly BatchMark[] | undefined {
     if (!this.machine.isRunning || !this.#recovered || this.machine.decay.isCorrupt) return undefined;
-    return readLog(this.machine.disk, this.#metadataDirectory);
+    return readLog(this.#files, this.#metadataDirectory);
   }
 
   /** Checks R8 by file names, and with `isEnd` also the contents of every snapshot on the disk. */
@@ -227,12 +227,17 @@ export class ControllerNode {
   get #votingLog(): VotingLog {
     const { staticVoters } = this.options;
     const entries = staticVoters && (() => staticVoters().map((voter) => ({ ...voter, ...BOTH_VERSIONS })));
-    return { disk: this.machine.disk, dir: this.#metadataDirectory, staticVoters: entries };
+    return { files: () => this.#files, dir: this.#metadataDirectory, staticVoters: entries };
+  }
+
+  /** The disk that has the metadata log with its queued changes. */
+  get #files() {
+    return this.machine.filesAt(this.#metadataDirectory);
   }
 
   #leaderFiles(): LeaderFiles | undefined {
     const marks = this.log();
-    return marks && { marks, snapshotEnd: newestSnapshotEnd(this.machine.disk.list(this.#metadataDirectory)) };
+    return marks && { marks, snapshotEnd: newestSnapshotEnd(this.#files.list(this.#metadataDirectory)) };
   }
 
   /** Reads quorum-state as the server is about to; undefined if there is none, or if it is corrupt. */

@@ -90,7 +90,7 @@ export class ObserverNode {
   /** Returns the batches in the log files; undefined while the node is down, recovering or corrupt. */
   log(): readonly BatchMark[] | undefined {
     if (!this.machine.isRunning || !this.#recovered || this.machine.decay.isCorrupt) return undefined;
-    return readLog(this.machine.disk, this.#metadataDirectory);
+    return readLog(this.machine.filesAt(this.#metadataDirectory), this.#metadataDirectory);
   }
 
   /** Checks R8 by file names, and with `isEnd` also the contents of every snapshot on the disk. */

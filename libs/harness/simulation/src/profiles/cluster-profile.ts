@@ -30,6 +30,7 @@ import { CommittedOffsets } from '../workload/groups/committed-offsets';
 import { ConsumerGroup } from '../workload/groups/consumer-group';
 import { OffsetCommitter } from '../workload/groups/offset-committer';
 import { PartitionMover } from '../workload/partition-mover';
+import { PlainProducer } from '../workload/records/plain-producer';
 import { RecordTraffic, TRAFFIC_TOPIC, type RecordTrafficOptions } from '../workload/records/record-traffic';
 import { RecreatedTopics } from '../workload/recreated-topics';
 import { ShareGroupWorkload } from '../workload/share-groups/share-group-workload';
@@ -49,6 +50,7 @@ const COMPACTED = {
 };
 /** Rolls segments often, so that a restarting broker finds several segments, each with a producer snapshot. */
 const OF_MANY_SEGMENTS = { 'segment.ms': '1500' };
+const ACKS_1_PARTITION = { topic: 'acks-1', partition: 0 };
 const SET_UP_MS = 10_000;
 /** Longest time for a share group to finish its backlog, once every replica is in sync. */
 const SHARE_GROUP_MS = 30_000;
@@ -115,6 +117,8 @@ class SimulatedCluster {
   readonly #mover: PartitionMover | undefined;
   /** A share group, in 30% of the runs. */
   readonly #shareGroup: ShareGroupWorkload | undefined;
+  /** A producer with acks=1, in half of the runs with queued writes. A failover may lose its records, so only W1 applies. */
+  readonly #acks1: PlainProducer | undefined;
 
   constructor(seed: number, options: ProfileOptions) {
     const world = createWorld(seed, options);
@@ -153,6 +157,7 @@ class SimulatedCluster {
     this.#recreated = this.#createRecreatedTopics();
     this.#mover = this.#createMover();
     this.#shareGroup = ShareGroupWorkload.draw({ world, brokers: this.brokers, image: () => this.#image });
+    this.#acks1 = this.#createAcks1Producer();
   }
 
   async play(run: Run): Promise<void> {
@@ -171,6 +176,7 @@ class SimulatedCluster {
     const producing = traffic.run();
     for (const committer of this.#committers) committer.run();
     this.#group?.run();
+    void this.#acks1?.run();
     const transacting = this.#transactions?.run();
     const operating = Promise.all([this.#recreated?.run(), this.#mover?.run()]);
     await this.#playFaults(run);
@@ -192,6 +198,7 @@ class SimulatedCluster {
     for (const worker of [traffic, ...this.#committers, this.#group, this.#transactions, this.#recreated, this.#mover])
       worker?.stop();
     shareGroup?.stop();
+    this.#acks1?.stop();
     await this.#until(run, RECOVERY_MS, 'not every batch was acknowledged', producing);
     await this.#until(run, RECOVERY_MS, 'not every transaction was ended', Promise.resolve(transacting));
     await this.#until(run, RECOVERY_MS, 'a topic operation did not complete', operating);
@@ -270,6 +277,7 @@ class SimulatedCluster {
       ...this.traffic.partitions,
       ...(this.#transactions?.written ?? []),
       ...(this.#shareGroup?.partitions ?? []),
+      ...(this.#acks1 ? [ACKS_1_PARTITION] : []),
     ];
   }
 
@@ -321,6 +329,16 @@ class SimulatedCluster {
     return isPlayed ? new TransactionWorkload({ world, bootstrap, image: () => this.#image }) : undefined;
   }
 
+  #createAcks1Producer(): PlainProducer | undefined {
+    const { world } = this;
+    if (!world.queuedWrites || !world.choices.setting('acks=1', world.random.fork('acks=1').chance(0.5), [false]))
+      return undefined;
+    const bootstrap = this.brokers.map(({ endpoint }) => endpoint);
+    const producer = new PlainProducer(world, new KafkaClient(world, bootstrap, 'acks=1'), ACKS_1_PARTITION);
+    producer.acks = 1;
+    return producer;
+  }
+
   #createMover(): PartitionMover | undefined {
     const { world } = this;
     const random = world.random.fork('moves');
@@ -356,6 +374,7 @@ class SimulatedCluster {
     return createTopics({ world: this.world, random: this.#random, controllers }, [
       { name: TRAFFIC_TOPIC, partitions: this.traffic.partitions.length, configs: { ...configs, ...OF_MANY_SEGMENTS } },
       ...(this.#shareGroup?.topics(configs) ?? []),
+      ...(this.#acks1 ? [{ name: ACKS_1_PARTITION.topic, partitions: 1, configs }] : []),
       // As a broker would create it on first use, but with this run's durability settings.
       { name: OFFSETS_TOPIC, partitions: OFFSETS_PARTITIONS, configs: { ...configs, ...COMPACTED } },
       ...(this.#transactions?.topics(configs, COMPACTED) ?? []),

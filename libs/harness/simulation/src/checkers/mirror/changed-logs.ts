@@ -108,7 +108,7 @@ function isSame(left: SeenLog, right: SeenLog): boolean {
 function batchesFrom({ machine }: BrokerNode, log: PartitionLog, from: number): readonly BatchView[] {
   const batches: BatchView[] = [];
   if (log.logEndOffset <= from) return batches;
-  for (const batch of newestBatchesFirst(machine.disk, log.dir)) {
+  for (const batch of newestBatchesFirst(machine.filesAt(log.dir), log.dir)) {
     if (batch.header.nextOffset <= from) break;
     batches.push(batch);
   }

@@ -30,7 +30,7 @@ function setUp() {
   const broker = {
     nodeId: 1,
     host: 'broker-1',
-    machine: { disk },
+    machine: { filesAt: () => disk },
     image: () => undefined,
     highWatermark: () => undefined,
     replicas: () => [log],

@@ -24,7 +24,7 @@ type TieredLog = Pick<
 
 /** The parts of a broker that the checker reads. */
 interface TieredBroker extends Pick<BrokerNode, 'nodeId' | 'host' | 'image' | 'highWatermark'> {
-  readonly machine: { readonly disk: Disk };
+  readonly machine: { filesAt(path: string): Disk };
   replicas(): readonly TieredLog[];
 }
 
@@ -132,7 +132,7 @@ export class TieredReplicas {
     let last = history.find(end, log.epochAt(offset(end - 1)));
     if (last !== undefined) return last;
     const unknown: FoundBatch[] = [];
-    for (const found of newestBatchesFirst(broker.machine.disk, log.dir)) {
+    for (const found of newestBatchesFirst(broker.machine.filesAt(log.dir), log.dir)) {
       last = history.find(found.header.nextOffset, found.header.partitionLeaderEpoch);
       if (last?.bytes.equals(found.bytes) === false) {
         history.report('P4 log matching', `${broker.host} has other bytes in ${batchText(found)}`);

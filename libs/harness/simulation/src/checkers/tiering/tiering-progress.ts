@@ -82,7 +82,7 @@ function localBacklog({ brokers, image, dueUntilMs }: TieredCluster, tiered: Tie
   for (const broker of brokers) {
     const log = broker.replica(tiered);
     if (log === undefined || log.topicId !== tiered.topicId || log.segmentCount < 2) continue;
-    const { disk } = broker.machine;
+    const disk = broker.machine.filesAt(log.dir);
     const [first = '', ...later] = disk
       .list(log.dir)
       .flatMap((name) => (name.endsWith('.log') ? [`${log.dir}/${name}`] : []));

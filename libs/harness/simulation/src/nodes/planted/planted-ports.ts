@@ -69,21 +69,31 @@ export type PortBug =
   /** OffsetCommit is accepted from any member id and with any epoch. */
   | 'commits skip the membership check';
 
-/** Plants a bug in the disk of a process's platform. */
+/** Plants a bug in the disk of a process's platform, and in the disks that its queues return. */
 export function plantInPlatform(platform: Platform, bug: PortBug | undefined): Platform {
+  const { disk, writeBehind } = platform;
+  if (bug === 'logs are not checked after a crash') createCleanShutdownFile(disk);
+  const planted: Platform['writeBehind'] =
+    writeBehind &&
+    ((options) => {
+      const queued = writeBehind(options);
+      return { ...queued, disk: plantInDisk(queued.disk, bug) };
+    });
+  return { ...platform, disk: plantInDisk(disk, bug), writeBehind: planted };
+}
+
+function plantInDisk(disk: Disk, bug: PortBug | undefined): Disk {
   switch (bug) {
     case 'failed syncs are retried':
-      return { ...platform, disk: withFiles(platform.disk, (file) => retrying(platform.disk, file)) };
+      return withFiles(disk, (file) => retrying(disk, file));
     case 'snapshots are not synced':
-      return { ...platform, disk: withFiles(platform.disk, neverSyncingSnapshots) };
+      return withFiles(disk, neverSyncingSnapshots);
     case 'directories are not synced':
-      return { ...platform, disk: withMethods(platform.disk, { fsyncDirectory: () => Promise.resolve() }) };
-    case 'logs are not checked after a crash':
-      return { ...platform, disk: withCleanShutdownFile(platform.disk) };
+      return withMethods(disk, { fsyncDirectory: () => Promise.resolve() });
     case 'producer snapshots are empty':
-      return { ...platform, disk: withFiles(platform.disk, forgettingProducers) };
+      return withFiles(disk, forgettingProducers);
     default:
-      return platform;
+      return disk;
   }
 }
 
@@ -110,11 +120,10 @@ function retrying(disk: Disk, file: DiskFile): DiskFile {
 }
 
 /** Creates the clean shutdown file, without a broker epoch in it. */
-function withCleanShutdownFile(disk: Disk): Disk {
+function createCleanShutdownFile(disk: Disk): void {
   const file = disk.open(CLEAN_SHUTDOWN_PATH, { create: true });
   if (file.size() === 0) file.pwrite(Buffer.from('{"version":0}'), 0);
   file.close();
-  return disk;
 }
 
 /** An empty producer snapshot: int16 version, uint32 CRC-32C of the rest, int32 count. */

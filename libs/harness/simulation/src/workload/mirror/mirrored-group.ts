@@ -137,7 +137,7 @@ export class MirroredGroup {
     const leader = source.brokers.find(({ nodeId }) => nodeId === leaderId);
     const log = leader?.replica({ topic: OFFSETS_TOPIC, partition: 0 });
     if (leader === undefined || log === undefined) return;
-    const batches = [...newestBatchesFirst(leader.machine.disk, log.dir)];
+    const batches = [...newestBatchesFirst(leader.machine.filesAt(log.dir), log.dir)];
     if (!batches.some(({ bytes }) => bytes.includes(group)))
       this.#commits.foundNone(checkers.sourceOffsets.highestOf(group));
   }

@@ -1,0 +1,107 @@
+import {
+  createWriteBehindDisk,
+  type Disk,
+  type DiskQueue,
+  type DiskQueueOptions,
+  type DiskWriter,
+  type FilePool,
+  type Platform,
+  type QueuedDisk,
+} from '@milena/platform';
+import { createMemoryDiskWriter, type MemoryDisk, type SeededRandom } from '@milena/platform/testing';
+import { ExpectedFiles } from './expected-files';
+import type { QueuedWrites } from './queued-writes';
+import { withMethods } from './with-methods';
+import type { World } from './world';
+
+const EXECUTED = 'W2 the writer executes what was queued';
+/** Whether W3 is enforced. Until then, the call sites of blocking reads are only printed. */
+const FORBIDS_BLOCKING_READS = false as boolean;
+/** The least time between two comparisons of a tree with its expected files. */
+const COMPARE_EVERY_MS = 100;
+
+/** Options of `ProcessWriters`. */
+export interface ProcessWritersOptions extends Pick<Platform, 'clock' | 'timers' | 'logger'> {
+  readonly world: World;
+  readonly host: string;
+  readonly settings: QueuedWrites;
+  readonly disk: MemoryDisk;
+  /** `disk` with the faults that the process sees. */
+  readonly target: Disk;
+  readonly pool: FilePool;
+  readonly random: SeededRandom;
+  /** Whether the simulation has corrupted the file at `path`. */
+  isCorrupted(path: string): boolean;
+}
+
+/** The writer threads of one process. Checks W2 and W3. */
+export class ProcessWriters {
+  /** The trees with a queue. A tree comes before the one that contains it. */
+  #trees: readonly { readonly expected: ExpectedFiles; readonly queue: DiskQueue }[] = [];
+
+  constructor(private readonly options: ProcessWritersOptions) {}
+
+  /** Whether the end of the process would lose queued writes. */
+  get hasQueuedWrites(): boolean {
+    return this.#trees.some(({ queue }) => queue.queuedBytes > 0);
+  }
+
+  /** Returns the disk that has `path` with the queued changes applied; undefined if no queue changes `path`. */
+  expectedAt(path: string): MemoryDisk | undefined {
+    return this.#trees.find(({ expected }) => `${path}/`.startsWith(`${expected.root}/`))?.expected.disk;
+  }
+
+  /** Implements `Platform.writeBehind`. */
+  readonly writeBehind = (tree: DiskQueueOptions): QueuedDisk => {
+    const { world, host, disk, target, pool, clock, timers, logger } = this.options;
+    const expected = new ExpectedFiles(disk, tree.root, clock, (path) =>
+      world.report(EXECUTED, `${host}: a sync of ${path} has overtaken its writes`),
+    );
+    let comparedAtMs = -Infinity;
+    const writer = this.#createWriter((report) => {
+      const { queue } = queued;
+      if (queue.queuedBytes >= queue.bytesMax) world.mark('a write buffer was full');
+      report();
+      if (queue.written < queue.queued || world.time.nowMs() < comparedAtMs + COMPARE_EVERY_MS) return;
+      comparedAtMs = world.time.nowMs();
+      this.#compare(expected);
+    });
+    const onBlockingRead = (path: string): void => this.#blocked(path);
+    const queued = createWriteBehindDisk({ ...tree, target, writer, pool, clock, timers, logger, onBlockingRead });
+    const trees = [{ expected, queue: queued.queue }, ...this.#trees];
+    this.#trees = trees.sort((left, right) => right.expected.root.length - left.expected.root.length);
+    return { disk: expected.follow(queued.disk), queue: queued.queue };
+  };
+
+  /** `onBatch` is called after each batch, and must call `report` to pass the outcome to the queue. */
+  #createWriter(onBatch: (report: () => void) => void): DiskWriter {
+    const { world, settings, disk, target, timers, random } = this.options;
+    const latencyMs = (): number => settings.latencyMsMax * random.fraction() ** 3;
+    const writer = createMemoryDiskWriter({ disk, target, timers, random, latencyMs });
+    return withMethods(writer, {
+      execute(take, done) {
+        const startMs = world.time.nowMs();
+        writer.execute(take, (outcome) => {
+          if (world.time.nowMs() - startMs > settings.stallTimeoutMs) world.mark('a queued write was overdue');
+          if (outcome.error?.isOutOfSpace === true) world.mark('a queued write ran out of space');
+          else if (outcome.error?.code === 'EIO') world.mark('a queued write failed');
+          onBatch(() => done(outcome));
+        });
+      },
+    });
+  }
+
+  #compare(expected: ExpectedFiles): void {
+    const { world, host, isCorrupted } = this.options;
+    const path = expected.takeDifferences().find((each) => !isCorrupted(each));
+    if (path === undefined) return;
+    world.report(EXECUTED, `${host}: ${path} differs, although the queue is empty`);
+  }
+
+  #blocked(path: string): void {
+    const { world, host } = this.options;
+    if (FORBIDS_BLOCKING_READS)
+      world.report('W3 no blocking read after startup', `${host} reads ${path} on its event loop`);
+    world.onBlockingRead?.();
+  }
+}
