@@ -38,7 +38,13 @@ export function createNodePlatform({ logger, tracer, meter }: NodePlatformOption
     timers: nodeTimers,
     random: createNodeRandom(),
     disk: limitOpenFiles(nodeDisk, pool),
-    writeBehind: (options) => createWriteBehindDisk({ onBlockingRead: undefined, ...ports, ...options, writer: new NodeDiskWriter(options.root) }),
+    writeBehind: (options) =>
+      createWriteBehindDisk({
+        onBlockingRead: undefined,
+        ...ports,
+        ...options,
+        writer: new NodeDiskWriter(options.root),
+      }),
     stateStores: createRocksDbStateStores({ logger }),
     compressor: createNodeCompressor(NATIVE_CODECS),
     logger,

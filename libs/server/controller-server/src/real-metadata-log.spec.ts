@@ -61,7 +61,15 @@ class Quorum {
     const server = process.server(9093);
     const random = this.random.fork(`${nodeId}`);
     const outputs = { compressor: memoryCompressor, logger: silentLogger, tracer: noTracer, meter: noMeter };
-    const platform = { clock, timers, random, disk, writeBehind: undefined, stateStores: createMemoryStateStores(), ...outputs };
+    const platform = {
+      clock,
+      timers,
+      random,
+      disk,
+      writeBehind: undefined,
+      stateStores: createMemoryStateStores(),
+      ...outputs,
+    };
     const common = { platform, nodeId, connector: process.connector, serviceHost: server };
     const onFatal = (error: unknown) => void this.fatal.push(error);
     const driver = createRaftDriver({

@@ -15,7 +15,9 @@ const EMPTY: ImageAt<string> = { image: '', ...LOG_BEGINNING };
 
 function openLog(time: VirtualTime, disk = createMemoryDisk(), cleanShutdown = false): PartitionLog {
   return openPartitionLog({
- queue: undefined, timers: undefined,    disk,
+    queue: undefined,
+    timers: undefined,
+    disk,
     clock: time.clock,
     logger: silentLogger,
     dir: DIR,

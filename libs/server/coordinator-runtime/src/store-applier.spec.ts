@@ -53,7 +53,9 @@ class Fixture {
 
   openLog(firstDirtyOffset = ZERO_OFFSET): PartitionLog {
     return openPartitionLog({
- queue: undefined, timers: undefined,      disk: this.disk,
+      queue: undefined,
+      timers: undefined,
+      disk: this.disk,
       clock: this.time.clock,
       logger: silentLogger,
       dir: '/data/__consumer_offsets-0',

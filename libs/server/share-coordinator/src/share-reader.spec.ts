@@ -10,7 +10,9 @@ function createFixture() {
   const time = createVirtualTime();
   const disk = createMemoryDisk({ timers: time.timers, readLatencyMs: { min: 10, max: 10 } });
   const log = openPartitionLog({
- queue: undefined, timers: undefined,    disk,
+    queue: undefined,
+    timers: undefined,
+    disk,
     clock: time.clock,
     logger: silentLogger,
     dir: '/data/jobs-0',

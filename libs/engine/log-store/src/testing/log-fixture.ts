@@ -65,7 +65,9 @@ export function open(
   overrides: Partial<PartitionLogOptions> = {},
 ): PartitionLog {
   return openPartitionLog({
- queue: undefined, timers: undefined,    recoveryRules: undefined,
+    queue: undefined,
+    timers: undefined,
+    recoveryRules: undefined,
     onRecoveryPointLowered() {},
     disk,
     clock: stillClock,
@@ -87,7 +89,9 @@ export async function openDirectory(
 ): Promise<LogDirectory> {
   const random = createSeededRandom(1);
   const base = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL };
-  return valueOf(await openLogDirectory({ ...base, writeBehind: undefined, meter: noMeter, verify: undefined, ...overrides }));
+  return valueOf(
+    await openLogDirectory({ ...base, writeBehind: undefined, meter: noMeter, verify: undefined, ...overrides }),
+  );
 }
 
 /** Appends `batches` batches of `records` records each in one epoch. */

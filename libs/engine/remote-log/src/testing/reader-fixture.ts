@@ -139,7 +139,9 @@ class TieredPartition {
     const { time, topicId, store, reader } = fixture;
     this.#access = { store, partition: { topicId, partition }, signal: new AbortController().signal };
     this.log = openPartitionLog({
- queue: undefined, timers: undefined,      disk: createMemoryDisk(),
+      queue: undefined,
+      timers: undefined,
+      disk: createMemoryDisk(),
       clock: time.clock,
       logger: silentLogger,
       dir: `/data/events-${partition}`,

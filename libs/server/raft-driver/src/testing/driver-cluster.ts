@@ -381,7 +381,7 @@ export class DriverCluster {
       this.queues.set(nodeId, queued.queue);
       return queued;
     };
-    return this.options.writesInline === true ? platform : { ...platform, writeBehind };
+    return { ...platform, writeBehind: this.options.writesInline === true ? undefined : writeBehind };
   }
 }
 

@@ -7,7 +7,9 @@ import { completeCopy, copySlice } from './copy-log';
 
 function openLog(disk: MemoryDisk): PartitionLog {
   return openPartitionLog({
- queue: undefined, timers: undefined,    disk,
+    queue: undefined,
+    timers: undefined,
+    disk,
     clock: createVirtualTime().clock,
     logger: silentLogger,
     dir: '/data/orders-0',

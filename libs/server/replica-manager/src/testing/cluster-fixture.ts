@@ -249,7 +249,16 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
       const thread = createPausableTimers(timers);
       this.#writers.set(`${id}:${options.root}`, thread);
       const writer = createMemoryDiskWriter({ disk, timers: thread.timers, latencyMs: () => 0.05 });
-      return createWriteBehindDisk({ onBlockingRead: undefined, ...options, target: disk, writer, pool, clock, timers, logger });
+      return createWriteBehindDisk({
+        onBlockingRead: undefined,
+        ...options,
+        target: disk,
+        writer,
+        pool,
+        clock,
+        timers,
+        logger,
+      });
     };
   }
 
