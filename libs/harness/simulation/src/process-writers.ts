@@ -15,8 +15,6 @@ import { withMethods } from './with-methods';
 import type { World } from './world';
 
 const EXECUTED = 'W2 the writer executes what was queued';
-/** Whether W3 is enforced. Until then, the call sites of blocking reads are only printed. */
-const FORBIDS_BLOCKING_READS = false as boolean;
 /** The least time between two comparisons of a tree with its expected files. */
 const COMPARE_EVERY_MS = 100;
 
@@ -34,7 +32,7 @@ export interface ProcessWritersOptions extends Pick<Platform, 'clock' | 'timers'
   isCorrupted(path: string): boolean;
 }
 
-/** The writer threads of one process. Checks W2 and W3. */
+/** The writer threads of one process. Checks W2. */
 export class ProcessWriters {
   /** The trees with a queue. A tree comes before the one that contains it. */
   #trees: readonly { readonly expected: ExpectedFiles; readonly queue: DiskQueue }[] = [];
@@ -66,7 +64,7 @@ export class ProcessWriters {
       comparedAtMs = world.time.nowMs();
       this.#compare(expected);
     });
-    const onBlockingRead = (path: string): void => this.#blocked(path);
+    const { onBlockingRead } = world;
     const queued = createWriteBehindDisk({ ...tree, target, writer, pool, clock, timers, logger, onBlockingRead });
     const trees = [{ expected, queue: queued.queue }, ...this.#trees];
     this.#trees = trees.sort((left, right) => right.expected.root.length - left.expected.root.length);
@@ -96,12 +94,5 @@ export class ProcessWriters {
     const path = expected.takeDifferences().find((each) => !isCorrupted(each));
     if (path === undefined) return;
     world.report(EXECUTED, `${host}: ${path} differs, although the queue is empty`);
-  }
-
-  #blocked(path: string): void {
-    const { world, host } = this.options;
-    if (FORBIDS_BLOCKING_READS)
-      world.report('W3 no blocking read after startup', `${host} reads ${path} on its event loop`);
-    world.onBlockingRead?.();
   }
 }
