@@ -40,8 +40,11 @@ export class UnwrittenAppends {
 
   readonly #advance = (): void => {
     const { written, failure } = this.queue;
-    this.#appends = this.#appends.filter(({ sequence }) => sequence > written);
-    const [next] = this.#appends;
+    const count = this.#appends.findIndex(({ sequence }) => sequence > written);
+    // In place: a new array for each batch would live until the next append, and so reach the old generation.
+    if (count < 0) this.#appends.length = 0;
+    else this.#appends.splice(0, count);
+    const next = this.#appends[0];
     if (next !== undefined && failure !== undefined) return this.onFailed(failure);
     if (next !== undefined) this.queue.afterWritten(next.sequence, this.#advance);
     this.onWritten();

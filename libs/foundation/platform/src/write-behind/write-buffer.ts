@@ -41,7 +41,7 @@ export class WriteBuffer {
     if (newest !== undefined && newest.usedBytes < this.#chunkBytes) return newest;
     const isReusable = chunks.length * this.#chunkBytes >= this.sizeBytes && (chunks[0]?.lastSequence ?? 0) <= written;
     const oldest = isReusable ? chunks.shift() : undefined;
-    for (const cache of oldest?.caches ?? []) cache.evict(oldest);
+    oldest?.caches.forEach((cache) => cache.evict(oldest));
     const bytes = oldest?.bytes ?? this.writer.allocate(this.#chunkBytes);
     const chunk = { bytes, usedBytes: 0, lastSequence: 0, caches: [] };
     chunks.push(chunk);
@@ -86,9 +86,9 @@ export class FileCache {
   }
 
   /** Forgets the extents in `chunk`, which is the oldest of its buffer. */
-  evict(chunk: Chunk | undefined): void {
+  evict(chunk: Chunk): void {
     let count = 0;
-    while (count < this.#chunks.length && this.#chunks[count] === chunk) count += 1;
+    while (this.#chunks[count] === chunk) count += 1;
     for (const extents of [this.#positions, this.#chunks, this.#starts]) extents.splice(0, count);
   }
 

@@ -65,7 +65,7 @@ export class AckQueue {
   #drop(): void {
     this.#entries[this.#head++] = undefined;
     if (this.#head === this.#entries.length) {
-      this.#entries = [];
+      this.#entries.length = 0;
       this.#head = 0;
     } else if (this.#head > 64 && this.#head * 2 > this.#entries.length) {
       this.#entries = this.#entries.slice(this.#head);

@@ -128,7 +128,8 @@ export class PartitionLeader {
   #appended(bytes: number): void {
     const { replica } = this;
     replica.appended(bytes);
-    this.acknowledgedEndMoved();
+    // Otherwise the writer thread reports it.
+    if (replica.log.writtenOffset === replica.log.logEndOffset) this.acknowledgedEndMoved();
     replica.events.onAppended(bytes);
   }
 
