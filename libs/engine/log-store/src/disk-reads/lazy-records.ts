@@ -10,12 +10,6 @@ import { reportCorruption } from './run-read';
 /** Bytes that `load` reads at a time. */
 const LOADED_BYTES = 256 * 1024;
 
-/** Verified records in a shared buffer. */
-interface LoadedRecords {
-  readonly held: HeldBuffer;
-  readonly records: Buffer;
-}
-
 /**
  * Records that are copied into a response only when it is sent. They come from the tail of the log, or from the buffer
  * of an asynchronous read. If a client is so slow that they are in neither any more, `load` reads them again. Reading
@@ -27,13 +21,14 @@ export class LazyRecords implements LazyBytes {
   readonly #start: BatchBoundary;
   /** Monotonic time until which the file may be read synchronously. */
   readonly #recentUntilMs: number;
-  #loaded: LoadedRecords | undefined;
+  /** Verified records in a shared buffer. */
+  #loaded: HeldBuffer | undefined;
   #loadedStart: BatchBoundary;
 
   constructor(
     private readonly log: LogState,
     private readonly view: SegmentView,
-    { start, length, loaded }: { start: BatchBoundary; length: number; loaded?: LoadedRecords },
+    { start, length, loaded }: { start: BatchBoundary; length: number; loaded?: HeldBuffer },
   ) {
     this.length = length;
     this.#generation = view.segment.generation;
@@ -54,9 +49,9 @@ export class LazyRecords implements LazyBytes {
 
   read(target: Buffer, position: number): void {
     const loadedBytes = this.#loadedBytesFrom(position);
-    if (this.#loaded !== undefined && loadedBytes > 0 && loadedBytes >= target.length) {
-      const { held, records } = this.#loaded;
-      records.copy(target, 0, records.length - loadedBytes);
+    const held = this.#loaded;
+    if (held?.content !== undefined && loadedBytes > 0 && loadedBytes >= target.length) {
+      held.content.copy(target, 0, held.content.length - loadedBytes);
       if (loadedBytes === target.length) this.log.reads.buffers.release(held);
       return;
     }
@@ -71,9 +66,9 @@ export class LazyRecords implements LazyBytes {
   }
 
   lend(): LentBytes {
-    invariant(this.#loaded !== undefined && this.isInMemory, 'only records in memory can be lent');
-    const { held, records } = this.#loaded;
-    return { bytes: records.subarray(0, this.length), release: this.log.reads.buffers.pin(held) };
+    const held = this.#loaded;
+    invariant(held?.content !== undefined && this.isInMemory, 'only records in memory can be lent');
+    return { bytes: held.content.subarray(0, this.length), release: this.log.reads.buffers.pin(held) };
   }
 
   load(position: number): Promise<void> {
@@ -89,7 +84,7 @@ export class LazyRecords implements LazyBytes {
         this.#checkCurrent();
         if (end.position > wanted) {
           this.#loadedStart = start;
-          this.#loaded = { held: taken.hold(), records: bytes };
+          this.#loaded = taken.hold(bytes);
           return;
         }
         start = end;
@@ -99,7 +94,7 @@ export class LazyRecords implements LazyBytes {
 
   #loadedBytesFrom(position: number): number {
     const at = this.#start.position + position - this.#loadedStart.position;
-    return this.#loaded?.held.buffer === undefined || at < 0 ? 0 : Math.max(0, this.#loaded.records.length - at);
+    return at < 0 ? 0 : Math.max(0, (this.#loaded?.content?.length ?? 0) - at);
   }
 
   #failed(error: unknown): never {

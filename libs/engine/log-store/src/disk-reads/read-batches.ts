@@ -77,9 +77,9 @@ export function fetchAsync(log: LogState, read: LogFetch): Promise<Result<Fetche
     const aborted = read.listsAborted === true && { abortedTransactions: await findAborted(log, read.from, upTo) };
     const fetched = { records, nextOffset: upTo, ...aborted };
     if (taken === undefined) return success(fetched);
-    const held = taken.hold();
+    const held = taken.hold(records);
     if (records.length > COPIED_BYTES_MAX) {
-      const lazy = new LazyRecords(log, view, { start, length: records.length, loaded: { held, records } });
+      const lazy = new LazyRecords(log, view, { start, length: records.length, loaded: held });
       return success({ ...fetched, records: lazy });
     }
     buffers.release(held);

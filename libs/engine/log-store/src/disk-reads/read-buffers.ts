@@ -7,6 +7,8 @@ const SIZE_STEP_BYTES = 16 * 1024;
 export interface HeldBuffer {
   /** Undefined after the buffer was taken away. Its holder must then read the content again. */
   buffer: Buffer | undefined;
+  /** The part of `buffer` that is to be sent. A holder must not retain it, or taking the buffer away would free no memory. */
+  content: Buffer | undefined;
 }
 
 /**
@@ -21,9 +23,9 @@ export class ReadBuffers {
 
   /**
    * Provides the memory for one read. Each `allocate` invalidates the previous one. `hold` returns the last buffer to
-   * the pool, which preserves its content as long as it can.
+   * the pool, which preserves `content`, a part of that buffer, as long as it can.
    */
-  forOneRead(): { readonly allocate: (bytes: number) => Buffer; readonly hold: () => HeldBuffer } {
+  forOneRead(): { readonly allocate: (bytes: number) => Buffer; readonly hold: (content: Buffer) => HeldBuffer } {
     let buffer: Buffer | undefined;
     return {
       allocate: (bytes) => {
@@ -31,7 +33,7 @@ export class ReadBuffers {
         if (buffer !== undefined) this.release(this.#hold(buffer));
         return (buffer = this.#take(bytes));
       },
-      hold: () => this.#hold(buffer),
+      hold: (content) => this.#hold(buffer, content),
     };
   }
 
@@ -56,8 +58,8 @@ export class ReadBuffers {
     return Buffer.allocUnsafeSlow(size);
   }
 
-  #hold(buffer: Buffer | undefined): HeldBuffer {
-    const held = { buffer };
+  #hold(buffer: Buffer | undefined, content?: Buffer): HeldBuffer {
+    const held = { buffer, content };
     this.#unsent.add(held);
     this.#heldBytes += buffer?.length ?? 0;
     return held;
@@ -84,6 +86,6 @@ export class ReadBuffers {
     this.#unsent.delete(held);
     this.#sent.delete(held);
     this.#heldBytes -= held.buffer?.length ?? 0;
-    held.buffer = undefined;
+    held.buffer = held.content = undefined;
   }
 }
