@@ -44,11 +44,13 @@ const LOAD = `
     await delay(500);
     const idle = youngMib();
     let busy = 0;
-    for (const endMs = performance.now() + 800; performance.now() < endMs; await delay(0)) {
+    let gauge = 0;
+    for (let turnsLeft = 30; turnsLeft > 0; await delay(0)) {
       Array.from({ length: 200_000 }, (_, index) => ({ index }));
       busy = Math.max(busy, youngMib());
+      gauge = Math.max(gauge, Math.round(readGauge() / MIB));
+      if (gauge > 2) turnsLeft -= 1;
     }
-    const gauge = Math.round(readGauge() / MIB);
     while (youngMib() > 2) await delay(50);
     process.stdout.write(JSON.stringify({ idle, busy, gauge }));
   }
@@ -82,8 +84,11 @@ describe('the heap of a process', () => {
   });
 
   it('has a young generation that grows to its limit under load, and only under load', async () => {
-    const { idle, ...underLoad } = (await outputOf(LOAD)) as { idle: number; busy: number; gauge: number };
+    const { idle, busy, gauge } = (await outputOf(LOAD)) as { idle: number; busy: number; gauge: number };
     expect(idle).toBeLessThanOrEqual(2);
-    expect(underLoad).toEqual({ busy: 16, gauge: 16 });
+    expect(gauge).toBe(16);
+    // V8 maps some pages beyond the capacity. Another step of growth would double it.
+    expect(busy).toBeGreaterThanOrEqual(16);
+    expect(busy).toBeLessThan(32);
   });
 });
