@@ -83,9 +83,9 @@ export interface DiskFile {
   /**
    * Like `pread`, but off the event loop, for data that may not be in the page cache. The caller must not use `target`
    * until the promise settles. Closing the file does not affect a read in flight. Rejects with DiskError.
-   * With `skipsCache`, bytes that were already written come from the file, even if this process has a copy (`cachedFrom`).
+   * A range that is completely written comes from the file, even if this process has a copy, so that corruption shows.
    */
-  read(target: Buffer, position: number, options?: { readonly skipsCache: boolean }): Promise<number>;
+  read(target: Buffer, position: number): Promise<number>;
   /** Writes all of `source` at `position`. */
   pwrite(source: Uint8Array, position: number): void;
   /** Truncates the file to `size`, or extends it with zeros. */

@@ -45,8 +45,8 @@ export class PooledFile implements DiskFile, PoolMember {
     return this.#opened().pread(target, position);
   }
 
-  async read(target: Buffer, position: number, options?: { readonly skipsCache: boolean }): Promise<number> {
-    return this.#opened().read(target, position, options);
+  async read(target: Buffer, position: number): Promise<number> {
+    return this.#opened().read(target, position);
   }
 
   pwrite(source: Uint8Array, position: number): void {

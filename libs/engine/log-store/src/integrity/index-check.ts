@@ -49,7 +49,7 @@ export async function readIndex(reader: SegmentReader, { path, entryCount, entry
   if (entryCount === 0) return entries;
   try {
     const file = reader.log.options.disk.open(path, { readOnly: true });
-    await file.read(entries, 0, { skipsCache: true }).finally(() => file.close());
+    await file.read(entries, 0).finally(() => file.close());
   } catch (error) {
     if (!(error instanceof DiskError && ['EIO', 'ENOENT'].includes(error.code))) throw error;
     entries.fill(0xff);

@@ -89,7 +89,7 @@ export class SegmentReader {
     if ((await this.pause?.(count)) === false) throw new ScanInterrupted('the scan was cancelled');
     this.check();
     const chunk = Buffer.allocUnsafe(count);
-    const read = await this.segment.file.read(chunk, position, { skipsCache: true }).catch((error: unknown) => {
+    const read = await this.segment.file.read(chunk, position).catch((error: unknown) => {
       this.check();
       if (error instanceof DiskError && BAD_DATA_CODES.includes(error.code)) return 0;
       throw error;

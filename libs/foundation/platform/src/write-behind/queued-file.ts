@@ -58,11 +58,13 @@ export class QueuedFile implements DiskFile, UncachedFile {
     return this.owner.uncached.read(this, wanted, position);
   }
 
-  async read(target: Buffer, position: number, { skipsCache = false } = {}): Promise<number> {
+  async read(target: Buffer, position: number): Promise<number> {
     this.#check('read');
     const wanted = this.#withinFile(target, position);
-    if (wanted.length === 0 || (!skipsCache && this.node.cache.read(wanted, position))) return wanted.length;
-    const applyQueued = this.#queuedChangesOf(wanted, position);
+    if (wanted.length === 0) return 0;
+    const { isInRange, applyQueued } = this.#queuedChangesOf(wanted, position);
+    // The followers of a stalled leader need its unwritten records, and must not wait for its disk.
+    if (isInRange && this.node.cache.read(wanted, position)) return wanted.length;
     return this.#inFlight(async () => {
       const isOpening = ({ change }: { change: DiskChange }) => change.kind === 'open' && change.slot === this.slot;
       if (this.slot.file === undefined) await this.owner.changes.barrier(isOpening, this.#openedBy);
@@ -73,7 +75,7 @@ export class QueuedFile implements DiskFile, UncachedFile {
   readBlocking(target: Buffer, position: number): number {
     const { owner, slot } = this;
     owner.blocked(this.path);
-    const applyQueued = this.#queuedChangesOf(target, position);
+    const { applyQueued } = this.#queuedChangesOf(target, position);
     const executed = slot.file === undefined ? owner.writer.waitUntilIdle() : 0;
     if (slot.file !== undefined || owner.changes.openErrors.has(slot))
       return applyQueued(this.#opened().pread(target, position));
@@ -146,9 +148,9 @@ export class QueuedFile implements DiskFile, UncachedFile {
 
   /**
    * Captures the queued changes of the range that `target` is about to read, which the writer may or may not have executed
-   * by then. Returns a function that applies them to the `count` bytes that were read, and returns the new count.
+   * by then. `applyQueued` applies them to the `count` bytes that were read, and returns the new count.
    */
-  #queuedChangesOf(target: Buffer, position: number): (count: number) => number {
+  #queuedChangesOf(target: Buffer, position: number) {
     const patches: { readonly at: number; readonly bytes: Buffer | undefined }[] = [];
     const end = position + target.length;
     let isChanged = false;
@@ -163,7 +165,7 @@ export class QueuedFile implements DiskFile, UncachedFile {
         change.kind === 'pwrite' ? Buffer.from(change.buffer.subarray(from + shift, upTo + shift)) : undefined;
       patches.push({ at: from - position, bytes });
     }
-    return (count) => {
+    const applyQueued = (count: number): number => {
       if (!isChanged) return count;
       target.fill(0, count);
       for (const { at, bytes } of patches) {
@@ -172,6 +174,7 @@ export class QueuedFile implements DiskFile, UncachedFile {
       }
       return target.length;
     };
+    return { isInRange: patches.length > 0, applyQueued };
   }
 
   /**

@@ -57,16 +57,19 @@ describeDiskContract('a write-behind disk during the startup', () => {
 });
 
 describe('a write-behind disk', () => {
-  it('shows the corruption of a cached file to a read that skips the cache', async () => {
+  it('reads written bytes from the disk, so that corruption shows, and unwritten ones from memory', async () => {
     const { time, target, disk, queue } = setUp();
     const file = disk.open(`${ROOT}/a`, { create: true, onDemand: true });
     file.pwrite(Buffer.from('b'), 0);
     await time.resolve(Promise.resolve(queue.drained()));
     target.flipBits(file.path, 0, 1);
     file.pwrite(Buffer.from('x'), 1);
-    const bytes = Buffer.alloc(2);
-    await time.resolve(file.read(bytes, 0, { skipsCache: true }));
-    expect(bytes.toString()).toBe('cx');
+    const [written, unwritten] = [Buffer.alloc(1), Buffer.alloc(1)];
+    await time.resolve(file.read(written, 0));
+    target.stall();
+    file.pwrite(Buffer.from('y'), 2);
+    await time.resolve(file.read(unwritten, 2));
+    expect({ written: written.toString(), unwritten: unwritten.toString() }).toEqual({ written: 'c', unwritten: 'y' });
   });
 
   it('reports the cache of an evicted file without reopening it, which a failed queue would reject', () => {
