@@ -1,3 +1,5 @@
+import { freeBuffer } from '@milena/bytes';
+
 /** Buffers below this size are not pooled, because Node's own slab allocator is just as cheap. */
 const POOLED_BYTES_MIN = 16 * 1024;
 /** Buffers above this size are freed immediately: such frames are rare, and pooling them would pin the memory. */
@@ -72,11 +74,4 @@ export class FrameBufferPool {
       shelf.fewest = shelf.buffers.length;
     }
   }
-}
-
-/**
- * Frees the memory now: the garbage collector sees only a small object and may take minutes. Does nothing on Node 20.
- */
-function freeBuffer({ buffer }: Buffer): void {
-  if (buffer instanceof ArrayBuffer && 'transfer' in buffer) buffer.transfer(0);
 }

@@ -1,3 +1,5 @@
+import { freeBuffer } from '@milena/bytes';
+
 /** Memory for records that wait to be sent, per log directory. */
 const HELD_BYTES_MAX = 32 * 1024 * 1024;
 /** Buffer sizes are multiples of this, so that reads of similar size can reuse a buffer. */
@@ -39,11 +41,10 @@ export class ReadBuffers {
 
   #take(bytes: number): Buffer {
     const size = Math.ceil(bytes / SIZE_STEP_BYTES) * SIZE_STEP_BYTES;
-    const fits = (buffer: Buffer | undefined): buffer is Buffer =>
-      buffer !== undefined && buffer.length >= size && buffer.length <= 2 * size;
+    const fits = ({ length }: Buffer): boolean => length >= size && length <= 2 * size;
     for (const held of this.#sent) {
       const { buffer } = held;
-      if (!fits(buffer)) continue;
+      if (buffer === undefined || !fits(buffer)) continue;
       this.#evict(held);
       return buffer;
     }
@@ -52,7 +53,9 @@ export class ReadBuffers {
         if (this.#heldBytes + size <= HELD_BYTES_MAX) break;
         const { buffer } = held;
         this.#evict(held);
+        if (buffer === undefined) continue;
         if (fits(buffer)) return buffer;
+        freeBuffer(buffer);
       }
     }
     return Buffer.allocUnsafeSlow(size);
