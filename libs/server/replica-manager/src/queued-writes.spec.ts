@@ -93,8 +93,9 @@ describe('a broker whose writes are queued', () => {
     const cluster = await startCluster([1, 2], { 'log.dir.write.buffer.bytes': '4096' }, ['/data', '/more']);
     const produceToOther = await createOtherTopic(cluster, [1, 2]);
     cluster.writer(frozen).pause();
-    for (let round = 0; round < 10; round += 1) {
-      cluster.produce(1, ['x'.repeat(1000)]);
+    // Long enough for the reports of the stall, each of which ends a long poll.
+    for (const endMs = cluster.time.nowMs() + 9000; cluster.time.nowMs() < endMs;) {
+      if (endMs - cluster.time.nowMs() > 8900) cluster.produce(1, ['x'.repeat(1000)]);
       const { error, tookMs } = await produceToOther();
       expect({ error, isFast: tookMs < 30 }).toEqual({ error: 'NONE', isFast: true });
     }

@@ -79,6 +79,8 @@ export class ReplicaFetcher {
   #diskWait: Timer | undefined;
   /** The writes and fsyncs for which a fetch is waiting, or has waited in vain. */
   readonly #awaited = new WeakSet<Promise<void>>();
+  /** Whether a wait for the disks has ended, and no request was sent since. */
+  #hasUnconfirmedWrites = false;
   #isClosed = false;
   #failures = 0;
   #pause: Timer | undefined;
@@ -134,6 +136,7 @@ export class ReplicaFetcher {
     if (this.#waitForDisks()) return;
     this.#pause?.cancel();
     this.#pause = undefined;
+    this.#hasUnconfirmedWrites = false;
     const { limits, clusterId, nodeId, brokerEpoch, clock } = this.options;
     const request = (this.#requests += 1);
     const nowMs = clock.monotonicMs();
@@ -236,7 +239,8 @@ export class ReplicaFetcher {
     bytesIn.add(response.partitions.reduce((sum, { records }) => sum + records.length, 0));
     together(() => this.partitions.handleResponse(request, response.partitions, clock.monotonicMs()));
     onAppended?.();
-    this.#fetch(0);
+    // A second request may be in flight, whose long poll lacks the partitions of this response.
+    if (this.#diskWait === undefined && !this.#waitForDisks()) this.#fetch(this.#hasUnconfirmedWrites ? 1 : 0);
   }
 
   /**
@@ -259,6 +263,7 @@ export class ReplicaFetcher {
     const fetch = (): void => {
       wait.cancel();
       if (this.#diskWait === wait) this.#diskWait = undefined;
+      this.#hasUnconfirmedWrites = true;
       this.#fetch(1);
     };
     const wait = (this.#diskWait = this.options.timers.after(DISK_WAIT_MS, fetch));
