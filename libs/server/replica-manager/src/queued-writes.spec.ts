@@ -98,6 +98,26 @@ describe('a broker whose writes are queued', () => {
       if (endMs - cluster.time.nowMs() > 8900) cluster.produce(1, ['x'.repeat(1000)]);
       const { error, tookMs } = await produceToOther();
       expect({ error, isFast: tookMs < 30 }).toEqual({ error: 'NONE', isFast: true });
+      await cluster.time.advance(5);
+    }
+  });
+
+  it('keeps the other log directory fast while that of a follower is slow', async () => {
+    const cluster = await startCluster([1, 2], {}, ['/data', '/more']);
+    const produceToOther = await createOtherTopic(cluster, [1, 2]);
+    for (let round = 0; round < 40; round += 1) {
+      cluster.writer(2).pause();
+      const response = cluster.produce(1, ['x']);
+      const other = produceToOther();
+      cluster.time.timers.after(15 + round / 2, () => cluster.writer(2).resume());
+      await other;
+      await cluster.time.runUntil(() => response.outcome !== undefined, 100);
+      const { tookMs } = await produceToOther();
+      expect({ round, error: response.outcome?.error, isFast: tookMs < 30 }).toEqual({
+        round,
+        error: 'NONE',
+        isFast: true,
+      });
     }
   });
 

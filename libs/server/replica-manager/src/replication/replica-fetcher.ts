@@ -81,6 +81,8 @@ export class ReplicaFetcher {
   readonly #awaited = new WeakSet<Promise<void>>();
   /** Whether a wait for the disks has ended, and no request was sent since. */
   #hasUnconfirmedWrites = false;
+  /** Whether a slow or stalled disk has caused a second request, and one has been in flight ever since. */
+  #overlapsForDisks = false;
   #isClosed = false;
   #failures = 0;
   #pause: Timer | undefined;
@@ -113,7 +115,7 @@ export class ReplicaFetcher {
 
   /** Reports the stalled replicas to the leader, without ending a backoff. */
   reportStalled(): void {
-    if (this.partitions.reportStalled() && this.#failures === 0) this.#fetch(1);
+    if (this.partitions.reportStalled() && this.#failures === 0) this.#fetchForDisks();
   }
 
   close(): void {
@@ -128,6 +130,11 @@ export class ReplicaFetcher {
   /** Fetches a partition that a throttle or a truncation delayed. After a failure, the fetch that ends the backoff includes it. */
   #unthrottled(): void {
     if (!this.#isClosed && this.#failures === 0) this.#pauseFor(0, 1);
+  }
+
+  #fetchForDisks(): void {
+    this.#overlapsForDisks ||= this.#sent.length > 0;
+    this.#fetch(1);
   }
 
   /** Sends a request unless more than `inFlightMax` requests are already in flight. */
@@ -239,8 +246,10 @@ export class ReplicaFetcher {
     bytesIn.add(response.partitions.reduce((sum, { records }) => sum + records.length, 0));
     together(() => this.partitions.handleResponse(request, response.partitions, clock.monotonicMs()));
     onAppended?.();
-    // A second request may be in flight, whose long poll lacks the partitions of this response.
-    if (this.#diskWait === undefined && !this.#waitForDisks()) this.#fetch(this.#hasUnconfirmedWrites ? 1 : 0);
+    if (this.#sent.length === 0) this.#overlapsForDisks = false;
+    // The long poll of a second request lacks the partitions of this response, and would delay them by its whole wait.
+    const isLacking = response.partitions.length > 0 || this.#hasUnconfirmedWrites;
+    this.#fetch(this.#overlapsForDisks && isLacking ? 1 : 0);
   }
 
   /**
@@ -264,7 +273,7 @@ export class ReplicaFetcher {
       wait.cancel();
       if (this.#diskWait === wait) this.#diskWait = undefined;
       this.#hasUnconfirmedWrites = true;
-      this.#fetch(1);
+      this.#fetchForDisks();
     };
     const wait = (this.#diskWait = this.options.timers.after(DISK_WAIT_MS, fetch));
     for (const writes of byDirectory.values()) {
