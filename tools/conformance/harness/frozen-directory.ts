@@ -97,7 +97,8 @@ export async function measureFrozenDirectory(setting: Setting) {
     const replicaPaths = await createTopics(setting, directory);
     for (const topic of TOPICS) {
       const options = { bootstrap, topic, producer: topic, partitions: PARTITIONS, rate: RECORDS_PER_SECOND };
-      loads.push(await startLoad({ ...options, directory }));
+      // librdkafka spins while records wait for its one request in flight, and two such loads starve the brokers.
+      loads.push(await startLoad({ ...options, directory, launcher: ['nice', '-n', '19'] }));
     }
     await until('the first writes', BOUND_MS, () => loads.every((load) => load.rows().length > RECORDS_PER_SECOND));
     // Milena creates the directory of a replica with its first record.
