@@ -118,7 +118,8 @@ export async function measureFrozenDirectory(setting: Setting) {
     const latencies = [];
     for (const [index, topic] of TOPICS.entries()) {
       const rows = await loads[index]!.stop();
-      const [beforeMs, p99Ms] = [p99Of(rows, baselineFromMs, baselineFromMs + BASELINE_MS), p99Of(rows, fromMs, toMs)];
+      const beforeMs = p99Of(rows, baselineFromMs, baselineFromMs + BASELINE_MS);
+      const p99Ms = p99Of(rows, fromMs, toMs);
       note(`${topic} directory: p99 ${beforeMs} ms before the freeze, ${p99Ms} ms during it`);
       note(`${topic} directory: ${verifyLoad(rows, await readAll(bootstrap, topic))}`);
       latencies.push({ beforeMs, p99Ms });

@@ -72,7 +72,11 @@ export const NOT_SECURED = {
     'replication/combined-leader-failover',
     'replication/combined-nodes-kill-9',
     'storage/corrupt-files',
+    'storage/event-loop-system-calls',
     'storage/file-descriptor-limit',
+    'storage/frozen-directory-ext4',
+    'storage/frozen-directory-on-kafka',
+    'storage/frozen-directory-xfs',
     'storage/full-disk',
   ],
   'puts proxies between the nodes, whose configuration it writes itself': [

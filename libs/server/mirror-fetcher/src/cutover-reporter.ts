@@ -66,7 +66,8 @@ export class CutoverReporter {
     this.#reading.delete(partition);
     if (offsets === undefined || this.#task.isClosed) return;
     const { leaderEpoch } = leader;
-    await this.options.reporter.report({ topicId, topicPartition, leaderEpoch }, { kind: 'cutover', ...offsets });
+    // The next check repeats a report that has failed.
+    void this.options.reporter.report({ topicId, topicPartition, leaderEpoch }, { kind: 'cutover', ...offsets });
   }
 }
 

@@ -168,8 +168,7 @@ export class BrokerReplicas implements ReplicaManager {
     this.#fetchers = createReplicaFetchers({ platform, config, connector, brokerEpoch, throttles, together });
     this.#assignment = this.#createAssignment();
     this.#maintenance = this.#createMaintenance();
-    const watched = { hosted: this.#hosted, directories: this.directories, fetchers: this.#fetchers };
-    this.#stalls = new StallMonitor({ ...shared, ...watched });
+    this.#stalls = this.#createStallMonitor(stallTimeoutMs);
     const inForce = (): EffectiveServerConfig => layeredServerConfig(serverConfigLayers(image(), config));
     this.#cleaner = new LogCleaner({
       clock,
@@ -340,6 +339,12 @@ export class BrokerReplicas implements ReplicaManager {
     return this.#followers.parked.deferCompletion(() =>
       uncommitted.deferCompletion(() => committed.deferCompletion(work)),
     );
+  }
+
+  #createStallMonitor(stallTimeoutMs: number): StallMonitor {
+    const { clock, timers, meter } = this.options.platform;
+    const watched = { hosted: this.#hosted, directories: this.directories, fetchers: this.#fetchers };
+    return new StallMonitor({ clock, timers, meter, stallTimeoutMs, ...watched });
   }
 
   #createMaintenance(): LogMaintenance {

@@ -46,7 +46,8 @@ describe('a broker whose writes are queued', () => {
       const cluster = await startCluster([1]);
       cluster.writer(1).pause();
       const produce = () => cluster.produce(1, ['second'], { acks, producer: { id: 7, sequence: 0 } });
-      const [original, duplicate] = [produce(), produce()];
+      const original = produce();
+      const duplicate = produce();
       await cluster.time.advance(1000);
       expect({ original, duplicate }).toEqual({ original: {}, duplicate: {} });
       expect(await cluster.readable(1)).toEqual(['first']);

@@ -64,7 +64,8 @@ describe('a write-behind disk', () => {
     await time.resolve(Promise.resolve(queue.drained()));
     target.flipBits(file.path, 0, 1);
     file.pwrite(Buffer.from('x'), 1);
-    const [written, unwritten] = [Buffer.alloc(1), Buffer.alloc(1)];
+    const written = Buffer.alloc(1);
+    const unwritten = Buffer.alloc(1);
     await time.resolve(file.read(written, 0));
     target.stall();
     file.pwrite(Buffer.from('y'), 2);

@@ -130,16 +130,8 @@ export class ZookeeperModeFixture {
     const logger = createRecordingLogger();
     const random = createSeededRandom(1000 * this.#incarnations + id);
     const outputs = { logger, tracer: this.tracer.of(`broker ${id}`), meter: noMeter };
-    const stateStores = createMemoryStateStores();
-    const platform: Platform = {
-      ...time,
-      ...outputs,
-      random,
-      disk,
-      writeBehind: undefined,
-      stateStores,
-      compressor: memoryCompressor,
-    };
+    const storage = { disk, writeBehind: undefined, stateStores: createMemoryStateStores() };
+    const platform: Platform = { ...time, ...outputs, ...storage, random, compressor: memoryCompressor };
     const opening = openLogDirectory({ ...platform, path: '/data', config: DEFAULT_LOG_CONFIG, verify: undefined });
     const opened = await this.time.resolve(opening);
     if (!opened.ok) throw new Error(opened.error.message);
