@@ -66,7 +66,7 @@ export class CutoverReporter {
     this.#reading.delete(partition);
     if (offsets === undefined || this.#task.isClosed) return;
     const { leaderEpoch } = leader;
-    // The next check repeats a report that has failed.
+    // eslint-disable-next-line house/unchecked-result -- the next check repeats a report that has failed
     void this.options.reporter.report({ topicId, topicPartition, leaderEpoch }, { kind: 'cutover', ...offsets });
   }
 }
