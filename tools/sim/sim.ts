@@ -234,7 +234,7 @@ async function runPlanted(bugs: Bug[], allBugs: Bug[]) {
   const known: Record<string, number> = JSON.parse(readFileSync(file, 'utf8'));
   const tasksWith = (seedOf: (bug: string) => number) =>
     bugs.map((each) => ({ ...taskOf(each), seed: seedOf(each.bug) }));
-  const search = Array.from({ length: cap }, (_, index) => tasksWith(() => index + 1)).flat();
+  const search = Array.from({ length: cap }, (_, index) => tasksWith(() => whole('from') + index)).flat();
   const caught = new Map<string, SeedReport>();
   const take = ({ plantedBug }: { plantedBug: string }, report: SeedReport) => {
     if (report.violation !== undefined && report.seed < (caught.get(plantedBug)?.seed ?? Infinity))

@@ -127,9 +127,12 @@ export class Machine {
     return this.#pausedUntil;
   }
 
-  /** Virtual time in milliseconds at which the last pause or disk stall ended; the current time during a stall. */
+  /**
+   * Virtual time in milliseconds at which the last pause or disk stall ended; the current time during a stall. A queued
+   * write that waits for space stalls the syncs behind it.
+   */
   get worksSinceMs(): number {
-    return Math.max(this.#pausedUntil, this.#diskErrors.syncsSinceMs);
+    return Math.max(this.#pausedUntil, this.#diskErrors.syncsSinceMs, this.#writers?.outOfSpaceAtMs ?? 0);
   }
 
   /** The time of the machine's wall clock. */

@@ -157,10 +157,10 @@ describe('the checkers of a tiered partition', () => {
       );
       return broken();
     };
-    expect(check((fetch, batches) => fetch(0, batches, { visibleOffsets: [] }))).toBeUndefined();
+    expect(check((fetch, batches) => fetch(0, batches, { visibleOffsets: () => [] }))).toBeUndefined();
     expect(check((fetch, batches) => fetch(0, batches.slice(1)))).toBe(TIERING.reads);
     expect(check((fetch) => fetch(0, [], { error: 'OFFSET_OUT_OF_RANGE' }))).toBe(TIERING.reads);
-    expect(check((fetch, batches) => fetch(0, batches, { visibleOffsets: [0] }))).toMatch(/^T5/);
+    expect(check((fetch, batches) => fetch(0, batches, { visibleOffsets: () => [0] }))).toMatch(/^T5/);
   });
 
   it.each([

@@ -15,7 +15,7 @@ export interface CheckedFetch {
   readonly endOffset: number;
   readonly records: Buffer;
   /** For `read_committed`: the offsets of the records that the consumer does not drop as aborted. */
-  readonly visibleOffsets: readonly number[] | undefined;
+  readonly visibleOffsets: (() => readonly number[]) | undefined;
 }
 
 /** A ListOffsets request by time, and the response of the leader of `epoch`. */
@@ -52,7 +52,7 @@ export function checkFetch(history: PartitionHistory, fetch: CheckedFetch): void
   if (early !== undefined) return report('P2 nothing read past the high watermark', `returned ${batchText(early)}`);
   if (visibleOffsets === undefined) return;
   const outcomes = outcomesOf(expected);
-  const visible = new Set(visibleOffsets);
+  const visible = new Set(visibleOffsets());
   for (const batch of returned) {
     if (batch.marker !== undefined) continue;
     const outcome = batch.header.isTransactional ? (batch.remoteOutcome ?? outcomes.get(batch) ?? 'open') : 'commit';

@@ -73,7 +73,8 @@ export class SeekingConsumer {
       const { currentLeaderEpoch: epoch, logStartOffset, highWatermark, lastStableOffset } = found;
       const records = Buffer.from(found.records ?? []);
       const isCommitted = how.isolation === 'committed';
-      const visibleOffsets = isCommitted ? committedRecordsOf(found, fetchOffset).offsets : undefined;
+      // Decoded only after the checker has compared the batches, because a corrupt batch would throw.
+      const visibleOffsets = isCommitted ? () => committedRecordsOf(found, fetchOffset).offsets : undefined;
       const endOffset = isCommitted ? lastStableOffset : highWatermark;
       checkFetch(history, { epoch, fetchOffset, sentMs, error, logStartOffset, endOffset, records, visibleOffsets });
       if (error === 'NONE') this.#seen = { epoch, highWatermark, lastStableOffset };
