@@ -50,7 +50,7 @@ describe('the bundled CLI and services', () => {
       registry: registry?.listeners['HTTP'],
     });
     expect(new Set(ready.processes.map(({ pid }) => pid))).toEqual(new Set([dev.child.pid]));
-    expectPoolThreads(dev.child.pid!, 16);
+    expectPoolThreads(dev.child.pid!, { logDirectories: 1, metadataLogs: 5 });
     for (const { listeners } of ready.processes) {
       expect((await fetch(`http://${listeners['monitor']}/readyz`)).status).toBe(200);
     }
@@ -104,7 +104,7 @@ describe('the bundled CLI and services', () => {
     expect(JSON.parse(created.stdout)).toMatchObject({ replicationFactor: 2 });
 
     const broker = ready.processes.find(({ role, id }) => role === 'broker' && id === 2)!;
-    expectPoolThreads(broker.pid, 16);
+    expectPoolThreads(broker.pid, { logDirectories: 1, metadataLogs: 1 });
     process.kill(broker.pid, 'SIGKILL');
     await until(() => dev.stderr.includes('broker 2'));
     expect(dev.stderr).toContain(
@@ -200,7 +200,7 @@ describe('the bundled CLI and services', () => {
     await run('milena', 'storage', 'format', '--config', file, '--cluster-id', '5L6g3nShT-eMCtK--X86sw');
     const server = Running.start([process.execPath, bundle('milena'), 'server', '--config', file]);
     await until(() => isReady(ready.http));
-    expectPoolThreads(server.child.pid!, 16);
+    expectPoolThreads(server.child.pid!, { logDirectories: 1, metadataLogs: 1 });
     const created = await run('milena', 'topic', 'create', 'a', '-b', ready.bootstrap, '-o', 'json');
     expect(JSON.parse(created.stdout)).toMatchObject({ name: 'a' });
     const listTopics = `http://${ready.http}/milena.admin.v1.TopicService/ListTopics`;
@@ -216,9 +216,10 @@ describe('the bundled CLI and services', () => {
   });
 });
 
-/** Checks the size of libuv's thread pool in a process. Only Linux shows the threads by name. */
-function expectPoolThreads(pid: number, count: number): void {
+/** Checks that libuv's pool has ten threads per write queue, and four more. Only Linux shows the threads by name. */
+function expectPoolThreads(pid: number, queues: { logDirectories: number; metadataLogs: number }): void {
   if (process.platform !== 'linux') return;
+  const count = 10 * (queues.logDirectories + queues.metadataLogs) + 4;
   const names = readdirSync(`/proc/${pid}/task`).map((id) => readFileSync(`/proc/${pid}/task/${id}/comm`, 'utf8'));
   expect(names.filter((name) => name === 'libuv-worker\n')).toHaveLength(count);
 }
