@@ -13,7 +13,7 @@ const mistake: typeof tiering = (bug, ...patches) => ({
   patches,
 });
 
-export const TIERED_STORAGE_BUGS = [
+export const TIERED_STORAGE_BUGS: PatchedBug[] = [
   tiering('an uploaded segment is not read back', {
     file: 'write-segment.ts',
     find: 'verified < chunks.length',
@@ -121,11 +121,18 @@ export const TIERED_STORAGE_BUGS = [
     find: 'watch.isSilent',
     replace: 'true',
   }),
-  mistake('a copy deletes the last upload of its original as a failed attempt', {
-    file: 'store-history.ts',
-    find: 'marked.has(index.name)',
-    replace: 'marked.size > 0',
-  }),
+  {
+    // No profile: it needs a marked segment beside an unmarked one, and none of the first 999 seeds catches it.
+    bug: 'tiering operator: a copy deletes the last upload of its original as a failed attempt',
+    spec: 'store-history.spec.ts',
+    patches: [
+      {
+        file: 'store-history.ts',
+        find: 'marked.has(index.name)',
+        replace: 'marked.size > 0',
+      },
+    ],
+  },
   mistake('turning tiering off drops records that only some replicas have', {
     file: 'remote-log-leader.ts',
     find: 'highest <= start',

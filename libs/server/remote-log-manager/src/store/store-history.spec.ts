@@ -1,0 +1,50 @@
+import type { MetadataImage } from '@milena/metadata';
+import { failure } from '@milena/model';
+import { silentLogger } from '@milena/platform';
+import { createMemoryObjectService, createSeededRandom, createVirtualTime } from '@milena/platform/testing';
+import { markerKey, newObjectName, objectKey, parseMarkerKey } from '@milena/remote-log';
+import { TOPIC } from '@milena/replica-manager/testing';
+import { HeartbeatWatch } from './heartbeat-watch';
+import { StoreHistory } from './store-history';
+
+const URL = 's3://bucket';
+const PARTITION = { topicId: TOPIC.id, partition: 0 };
+const OWNER_TAG = 'aaaaaaaa';
+const COMMITTED = { version: 4 };
+
+/** A cluster of one broker, whose only remote log is at the version `COMMITTED`. */
+const image = {
+  remoteStorage: { storageId: TOPIC.id, ownerTag: OWNER_TAG, heartbeat: '', previousHeartbeat: '' },
+  broker: () => undefined,
+  brokers: () => [],
+  remoteLog: () => COMMITTED,
+  remoteLogs: () => [{ ...PARTITION, state: COMMITTED }],
+} as unknown as MetadataImage;
+
+it('marks each uncommitted segment at startup, because the original of this cluster may have committed it', async () => {
+  const time = createVirtualTime();
+  const random = createSeededRandom(1);
+  const service = createMemoryObjectService(time.timers);
+  const nameAt = (version: number) => newObjectName({ version, leaderEpoch: 1, ownerTag: OWNER_TAG }, random);
+  const committed = nameAt(4);
+  const marked = nameAt(5);
+  const unmarked = nameAt(5);
+  const indexes = [committed, marked, unmarked].map((name) => objectKey(PARTITION, name, 'index'));
+  const marker = markerKey(PARTITION, { name: marked, ownerTag: OWNER_TAG, sinceMs: 7 });
+  for (const key of [...indexes, marker]) service.objects.set(`${URL}/${key}`, Buffer.of(1));
+
+  const platform = { clock: time.clock, timers: time.timers, random, logger: silentLogger };
+  const shared = { platform, store: service.open(URL), intervalMs: 1000, signal: new AbortController().signal };
+  const history = new StoreHistory({
+    ...shared,
+    nodeId: 1,
+    incarnationId: TOPIC.id,
+    image: () => image,
+    watch: new HeartbeatWatch(shared),
+    controller: { updateStorage: async () => failure('NOT_CONTROLLER', 'No controller is active.') },
+  });
+  await time.resolve(history.verify());
+
+  const names = service.keys(URL).flatMap((key) => parseMarkerKey(key)?.name ?? []);
+  expect(names.sort()).toEqual([marked, unmarked].sort());
+});
