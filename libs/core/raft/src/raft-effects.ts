@@ -46,7 +46,8 @@ export interface Leadership {
  * The effects that the driver must carry out, accumulated since the last `takeEffects`. This is the only statement of
  * the ordering contract:
  *
- * 1. `persist` is made durable first. No other effect, of this set or a later one, is carried out before that.
+ * 1. `persist` is made durable first. No other effect, of this set or a later one, is carried out before that. The driver
+ * may report the end of a leadership earlier, because that reveals nothing of the new state.
  * 2. Then `requests`, `responses`, `leadership` and `highWatermark` are carried out, earlier sets first.
  * 3. `flush` may start at any time and runs concurrently. The driver delays no request or response for it: the state
  * machine itself holds back what depends on it (a voter's next fetch, the leader's own contribution to the high

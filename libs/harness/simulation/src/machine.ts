@@ -127,12 +127,9 @@ export class Machine {
     return this.#pausedUntil;
   }
 
-  /**
-   * Virtual time in milliseconds at which the last pause or disk stall ended; the current time during a stall. A queued
-   * write that waits for space stalls the syncs behind it.
-   */
+  /** Virtual time in milliseconds at which the last pause or disk stall ended; the current time during a stall. */
   get worksSinceMs(): number {
-    return Math.max(this.#pausedUntil, this.#diskErrors.syncsSinceMs, this.#writers?.outOfSpaceAtMs ?? 0);
+    return Math.max(this.#pausedUntil, this.#diskErrors.syncsSinceMs);
   }
 
   /** The time of the machine's wall clock. */

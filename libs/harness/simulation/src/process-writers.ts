@@ -36,8 +36,6 @@ export interface ProcessWritersOptions extends Pick<Platform, 'clock' | 'timers'
 export class ProcessWriters {
   /** The trees with a queue. A tree comes before the one that contains it. */
   #trees: readonly { readonly expected: ExpectedFiles; readonly queue: DiskQueue }[] = [];
-  /** Virtual time in milliseconds at which a queued write last ran out of space; 0 if none has. */
-  outOfSpaceAtMs = 0;
 
   constructor(private readonly options: ProcessWritersOptions) {}
 
@@ -79,14 +77,12 @@ export class ProcessWriters {
     const latencyMs = (): number => settings.latencyMsMax * random.fraction() ** 3;
     const writer = createMemoryDiskWriter({ disk, target, timers, random, latencyMs });
     return withMethods(writer, {
-      execute: (take, done) => {
+      execute(take, done) {
         const startMs = world.time.nowMs();
         writer.execute(take, (outcome) => {
           if (world.time.nowMs() - startMs > settings.stallTimeoutMs) world.mark('a queued write was overdue');
-          if (outcome.error?.isOutOfSpace === true) {
-            world.mark('a queued write ran out of space');
-            this.outOfSpaceAtMs = world.time.nowMs();
-          } else if (outcome.error?.code === 'EIO') world.mark('a queued write failed');
+          if (outcome.error?.isOutOfSpace === true) world.mark('a queued write ran out of space');
+          else if (outcome.error?.code === 'EIO') world.mark('a queued write failed');
           onBatch(() => done(outcome));
         });
       },

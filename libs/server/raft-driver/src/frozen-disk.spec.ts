@@ -104,6 +104,26 @@ describe('a voter whose disk is frozen', () => {
     for (const id of followers) cluster.disk(id).unstall();
     await cluster.everywhere('second');
   });
+
+  it('resigns when it learns of a newer epoch, before it can persist that epoch', async () => {
+    const cluster = await DriverCluster.start({ voters: [1, 2, 3], bufferBytes: BUFFER_BYTES });
+    await cluster.commit('first');
+    const { nodeId, epoch } = await cluster.activeWithin(5000);
+    const others = [1, 2, 3].filter((id) => id !== nodeId);
+    cluster.disk(nodeId).stall();
+    // The followers' fetch timeout ends before the leader's check-quorum timeout.
+    for (const id of others) cluster.network.block(`node-${id}`, `node-${nodeId}`);
+    const hasSuccessor = (): boolean => others.some((id) => cluster.node(id).driver.leader().leaderId === id);
+    while (!hasSuccessor()) await cluster.time.advance(10);
+    const { events } = cluster.node(nodeId).listener;
+    expect(events).not.toContain(`resigned ${epoch}`);
+    cluster.network.healAll();
+    await cluster.time.advance(1000);
+    expect(events).toContain(`resigned ${epoch}`);
+    expect(cluster.node(nodeId).driver.leader()).toEqual({ epoch });
+    cluster.disk(nodeId).unstall();
+    await cluster.commit('second');
+  });
 });
 
 describe('the event loop waits for no read', () => {

@@ -306,6 +306,7 @@ class Pump implements RaftPump {
       persist: async (state) => {
         this.#quorumState = state;
         const beganMs = clock.monotonicMs();
+        this.#resignIfDeposed();
         await this.#options.persist(state, this.#raft.kraftVersion);
         this.#raft.stateStored(clock.monotonicMs() - beganMs);
       },
@@ -450,7 +451,27 @@ class Pump implements RaftPump {
       this.#delivery.committed(effects.highWatermark);
     }
     if (effects.stopped) this.#onStopped?.();
-    if (effects.leadership === undefined && effects.highWatermark === undefined) return;
+    if (effects.leadership !== undefined || effects.highWatermark !== undefined) this.#notifyListeners();
+  }
+
+  /**
+   * Reports the end of a leadership at once, although the next role waits for the write of quorum-state. While its disk is
+   * stalled or full, a deposed controller would otherwise stay active beside its successor.
+   */
+  #resignIfDeposed(): void {
+    const { role, epoch } = this.#leadership;
+    if (role !== 'leader' || this.#ledEpoch === epoch) return;
+    this.#enter({
+      role: 'resigned',
+      epoch,
+      leaderId: undefined,
+      leaderEndpoint: undefined,
+      epochStartOffset: undefined,
+    });
+    this.#notifyListeners();
+  }
+
+  #notifyListeners(): void {
     if (this.#callDepth > 0) this.#delivery.runSoon();
     else this.#delivery.run();
   }
