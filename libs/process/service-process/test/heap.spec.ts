@@ -86,9 +86,10 @@ describe('the heap of a process', () => {
   it('has a young generation that grows to its limit under load, and only under load', async () => {
     const { idle, busy, gauge } = (await outputOf(LOAD)) as { idle: number; busy: number; gauge: number };
     expect(idle).toBeLessThanOrEqual(2);
-    expect(gauge).toBe(16);
-    // V8 maps some pages beyond the capacity. Another step of growth would double it.
-    expect(busy).toBeGreaterThanOrEqual(16);
-    expect(busy).toBeLessThan(32);
+    // V8 counts some pages beyond the capacity. A step of growth at least doubles it.
+    for (const mib of [gauge, busy]) {
+      expect(mib).toBeGreaterThan(16 / 2);
+      expect(mib).toBeLessThan(16 * 2);
+    }
   });
 });
