@@ -18,18 +18,22 @@ export const title =
   '10,000 connections send malformed input: no process crashes, clients are served, memory and descriptors are freed';
 export const needs = ['kcat', 'python', 'grpcurl'];
 export const tier = 'rotation';
-export const timeoutMs = 720_000;
+export const timeoutMs = 900_000;
 export const isAlone = true;
 
 const topic = 'unbothered';
 const connections = 10_000;
 /** The attack is limited by the CPU, and its rate is not under test. This limit only ends an attack that hangs. */
 const attackWithinSeconds = 600;
-const calmWithinMs = 30_000;
+/** A leak never goes away, so a long wait finds it as well as a short one. */
+const calmWithinMs = 180_000;
 const rssGrowthMib = 32;
 const brokerRssGrowthMib = 20;
-/** An acknowledgement may be delayed by CPU spent on rejecting malformed input, but by nothing else. */
-const ackWithinMs = 5_000;
+/**
+ * A client may be delayed by CPU spent on rejecting malformed input, but by nothing else. The duration of the attack measures
+ * that CPU, so the bound grows with it. A client that the attack shuts out waits for all of it.
+ */
+const DELAY_MAX = { ms: 5_000, shareOfAttack: 1 / 4 };
 
 /**
  * The brokers run without V8's optimizing compilers. glibc retains a varying amount of the memory that these have freed,
@@ -138,6 +142,7 @@ export async function run(note: Note) {
 
     const seed = random.below(2 ** 31);
     const outcome = await attack({ targets: targets(cluster), connections, seconds: attackWithinSeconds, seed });
+    const ackWithinMs = Math.max(DELAY_MAX.ms, DELAY_MAX.shareOfAttack * outcome.seconds * 1000);
     note(`attack: ${JSON.stringify(outcome)}`);
     expect(outcome.connections === connections, `only ${outcome.connections} connections in time (seed ${seed})`);
     for (const { role, id } of cluster.ready.processes) expect(cluster.isAlive(role, id), `${role} ${id} is gone`);
