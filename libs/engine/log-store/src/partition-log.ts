@@ -473,9 +473,8 @@ export class PartitionLog {
 
   /**
    * Makes everything appended before this call durable (batches, then leader epochs and directory entries) and resolves
-   * to the new recovery point. Concurrent calls share fsyncs. Rejects
-   * with DiskError: a failed fsync marks the log as failed, but after a full disk (`isOutOfSpace`) a later flush may
-   * succeed.
+   * to the new recovery point. Concurrent calls share fsyncs. Rejects with DiskError: a failed fsync marks the log as
+   * failed, but after a full disk (`isOutOfSpace`) a later flush may succeed.
    */
   flush(): Promise<Offset> {
     return this.log.flusher.flush();

@@ -1,8 +1,8 @@
 /**
  * The file system interface used by logs. Synchronous methods work on the page cache, or on a queue in front of it (see
  * `QueuedDisk`). Their changes are lost in a power failure unless synced: file contents with `fdatasync`, and directory
- * entries (create, rename, remove) with `fsyncDirectory` on the parent. An I/O error throws DiskError. After a failed sync the data must be treated as
- * lost, because a successful retry proves nothing.
+ * entries (create, rename, remove) with `fsyncDirectory` on the parent. An I/O error throws DiskError. After a failed sync
+ * the data must be treated as lost, because a successful retry proves nothing.
  */
 export interface Disk {
   /** Opens a file, by default for reading and writing. A missing file throws ENOENT unless `create` is set. */

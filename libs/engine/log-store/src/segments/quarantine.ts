@@ -11,7 +11,8 @@ const CHUNK_BYTES = 1024 * 1024;
  * renamed. Nothing reads or deletes these files, and a copy is not synced.
  *
  * Saves nothing of a log with `recoveryRules`, whose owner decides what may be removed, and by default no run of zeros,
- * which it has to read. A full disk only loses the copy, because the truncation frees the space that the start needs. Throws any other DiskError.
+ * which it has to read. A full disk only loses the copy, because the truncation frees the space that the start needs.
+ * Throws any other DiskError.
  */
 export function quarantine(
   { disk, clock, logger, dir, recoveryRules }: PartitionLogOptions,
