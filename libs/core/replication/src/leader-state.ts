@@ -117,8 +117,12 @@ export class LeaderState {
   }
 
   #checkMinIsr(): void {
-    const state = { isr: this.isr, replicas: this.#replicas, addingReplicas: this.#addingReplicas };
-    this.#hasMinIsr = meetsMinIsr(state, this.effectiveMinIsr, this.#options.machineOf);
+    this.#hasMinIsr = this.#meetsMinIsr(this.isr, this.effectiveMinIsr);
+  }
+
+  #meetsMinIsr(isr: readonly number[], minIsr: number): boolean {
+    const state = { isr, replicas: this.#replicas, addingReplicas: this.#addingReplicas };
+    return meetsMinIsr(state, minIsr, this.#options.machineOf);
   }
 
   /** Returns a follower's progress; undefined if the broker is not a follower of this partition. */
@@ -241,10 +245,15 @@ export class LeaderState {
     return retained.length === this.isr.length ? undefined : this.#isr.propose('shrink', this.#members(retained));
   }
 
-  /** Proposes removing the stalled followers. Returns undefined if the ISR has none or a proposal is pending. */
+  /**
+   * Proposes removing the stalled followers. Returns undefined if the ISR has none, if a proposal is pending, or if acks=all
+   * would then rely on one copy. Kafka accepts that only after `lagTimeMaxMs`, and so does `proposeShrink`.
+   */
   proposeShrinkOfStalled(): IsrProposal | undefined {
     const retained = this.#isrWithoutStalled();
-    return retained.length === this.isr.length ? undefined : this.#isr.propose('shrink', this.#members(retained));
+    if (retained.length === this.isr.length) return undefined;
+    if (this.effectiveMinIsr < 2 && !this.#meetsMinIsr(retained, 2)) return undefined;
+    return this.#isr.propose('shrink', this.#members(retained));
   }
 
   /**

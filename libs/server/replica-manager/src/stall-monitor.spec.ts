@@ -44,13 +44,22 @@ describe('a stalled log directory', () => {
     expect([fixture.partition.isr, response.outcome?.error]).toEqual([[1, 2], 'NONE']);
   });
 
+  it.each([[[1, 2]], [[1, 2, 3]]])('leaves acks=all with one copy of %j no sooner than in Kafka', async (replicas) => {
+    const fixture = await setUp(replicas, { 'min.insync.replicas': '1' });
+    const response = freeze(fixture, ...replicas.slice(1));
+    await fixture.time.advance(29_000);
+    expect(response.outcome).toBeUndefined();
+    await fixture.time.advance(20_000);
+    expect([fixture.partition.isr, response.outcome?.error]).toEqual([[1], 'NONE']);
+  });
+
   it('does not rejoin the ISR of an idle partition', async () => {
-    const fixture = await setUp([1, 2]);
+    const fixture = await setUp([1, 2, 3]);
     await fixture.time.advance(100);
     // The next checkpoint of the high watermarks is the write that stalls.
     fixture.writer(2).pause();
     await fixture.time.advance(60_000);
-    expect(fixture.controller.isrProposals).toEqual(['0 [1]']);
+    expect(fixture.controller.isrProposals).toEqual(['0 [1,3]']);
   });
 
   it('keeps the partition of which it has the last in-sync replica', async () => {
@@ -74,11 +83,14 @@ describe('a stalled log directory', () => {
     expect([fixture.controller.isrProposals, response.outcome?.error]).toEqual([[], 'NONE']);
   });
 
-  it.each(['1', '3'])('hands over to the replica that works, with min.insync.replicas=%s', async (minIsr) => {
+  it.each([
+    ['1', [1, 3]],
+    ['3', [3]],
+  ])('hands over to the replica that works, with min.insync.replicas=%s', async (minIsr, isr) => {
     const fixture = await setUp([1, 2, 3], { 'min.insync.replicas': minIsr });
     freeze(fixture, 1, 2);
     await fixture.time.advance(FAILOVER_MS);
-    expect(fixture.partition).toMatchObject({ leader: 3, leaderEpoch: 1, isr: [3] });
+    expect(fixture.partition).toMatchObject({ leader: 3, leaderEpoch: 1, isr });
   });
 
   it('does not hand over to a follower that lacks a record that was acknowledged with acks=1', async () => {
