@@ -70,6 +70,23 @@ describe('high watermark', () => {
     expect(state.highWatermark).toBe(110);
   });
 
+  test('waits for a follower that has left the ISR with a stalled disk only once that has caught up', () => {
+    const { state, append, fetch, decide } = fixture();
+    fetch(3, 100);
+    append(10);
+    state.follower(3)?.stalled();
+    decide([1, 2]);
+    // Its disk is full, so it fetches from the same offset again and again.
+    fetch(3, 100);
+    fetch(3, 100);
+    fetch(2, 110);
+    expect(state.highWatermark).toBe(110);
+    append(10);
+    fetch(3, 110);
+    fetch(2, 120);
+    expect(state.highWatermark).toBe(110);
+  });
+
   test("does not decrease when a follower's offset does", () => {
     const { state, fetch } = fixture();
     fetch(2, 100);

@@ -67,7 +67,10 @@ export class ReplicaProgress {
     return this.#brokerEpoch;
   }
 
-  /** Whether the follower has reported a stalled log directory, and has not fetched since. */
+  /**
+   * Whether the follower has reported a stalled log directory, and has not caught up since. A fetch alone proves nothing: a
+   * disk that has stalled because it was full may take no further records.
+   */
   get isStalled(): boolean {
     return this.#isStalled;
   }
@@ -75,6 +78,7 @@ export class ReplicaProgress {
   /** Records that the follower's log directory is stalled. */
   stalled(): void {
     this.#isStalled = true;
+    this.#leaderEndAtLastFetch = Number.POSITIVE_INFINITY;
   }
 
   /** Whether a read from `offset` is within the follower's log, as of its last fetch. */
@@ -89,7 +93,7 @@ export class ReplicaProgress {
     } else if (fetch.fetchOffset >= this.#leaderEndAtLastFetch) {
       this.#lastCaughtUpMs = Math.max(this.#lastCaughtUpMs, this.#lastFetchMs);
     }
-    this.#isStalled = false;
+    if (fetch.fetchOffset >= Math.min(leaderEndOffset, this.#leaderEndAtLastFetch)) this.#isStalled = false;
     this.#logEndOffset = fetch.fetchOffset;
     this.#logStartOffset = fetch.logStartOffset ?? 0;
     this.#cleanOffset = fetch.cleanOffset ?? ZERO_OFFSET;
