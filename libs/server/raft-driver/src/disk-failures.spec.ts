@@ -173,7 +173,7 @@ describe('a starting voter that cannot', () => {
       expect(disk.space(DIR).freeBytes).toBeGreaterThan(15_000);
       expect(cluster.node(1).fatal).toEqual([]);
       disk.setCapacity(Infinity);
-      await cluster.time.advance(62_000);
+      await cluster.time.advance(12_000);
       disk.setCapacity(disk.usedBytes());
       await cluster.commit('d');
       cluster.kill(1);

@@ -3,7 +3,7 @@ import { BackgroundTask, DiskError, pause, type DiskQueue, type Platform } from 
 /** Name of the ballast file, in the metadata log's directory. */
 export const RESERVE_FILE = 'reserve';
 /** Interval between attempts to re-create the ballast file. */
-const REFILL_MS = 60_000;
+const REFILL_MS = 10_000;
 /** The time that a queue gets to measure the free space. */
 const MEASURE_MS = 1000;
 /** Size of one write. The data is random, because a compressing file system would reserve no space for zeros. */
@@ -87,10 +87,13 @@ export class DiskReserve {
     const { disk, random } = platform;
     const { totalBytes, freeBytes } = disk.space(dir);
     const wanted = Math.min(sizeInBytes, Math.floor(totalBytes * DISK_PART));
+    const hasSpace = freeBytes >= 4 * wanted;
+    // Even the creation of an empty file can run out of space.
+    if (!hasSpace && !disk.exists(this.#path)) return;
     const file = disk.open(this.#path, { create: true });
     try {
       this.#isThere = file.size() > 0;
-      if (file.size() >= wanted || freeBytes < 4 * wanted) return;
+      if (file.size() >= wanted || !hasSpace) return;
       this.#isThere = true;
       const chunk = random.bytes(Math.min(wanted, CHUNK_BYTES));
       const shouldContinue = (): boolean => this.#isThere && !this.#task.isClosed;
