@@ -29,6 +29,7 @@ describe('RaftMetrics', () => {
         isAheadOfRecovery: () => false,
         voterCount: () => 3,
         stalledDiskResignations: () => 0,
+        oldestWriteAgeMs: () => 1500,
       },
     );
     const enter = (role: Leadership['role'], leaderId?: number): void => {
@@ -37,6 +38,11 @@ describe('RaftMetrics', () => {
     };
     return { time, metrics, enter };
   }
+
+  it('reports the age of the oldest queued write in seconds, also on an observer', () => {
+    metricsOf(true);
+    expect(read.get('milena_quorum_oldest_write_age_seconds')?.()).toBe(1.5);
+  });
 
   it('reports the state, distinguishes an observer from a follower, and reports -1 for unknown values', () => {
     const { enter } = metricsOf(true);

@@ -20,6 +20,8 @@ export interface RaftMetricsSource {
   votedId(): number;
   voterCount(): number;
   stalledDiskResignations(): number;
+  /** See DiskQueue.waitedMs. */
+  oldestWriteAgeMs(): number;
   /** See LeaderInfo.foreignQuorum. */
   hasForeignQuorum(): boolean;
   isAheadOfRecovery(): boolean;
@@ -49,6 +51,11 @@ export class RaftMetrics {
       'milena_quorum_foreign',
       '1 while this node reaches only controllers of another cluster or with another metadata log, else 0.',
       () => (source.hasForeignQuorum() ? 1 : 0),
+    );
+    platform.meter.gauge(
+      'milena_quorum_oldest_write_age_seconds',
+      "Time for which the oldest queued write of this node's metadata log has waited.",
+      () => source.oldestWriteAgeMs() / 1000,
     );
     if (source.isObserver) return;
     platform.meter.total(

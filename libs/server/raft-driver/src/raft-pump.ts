@@ -373,7 +373,7 @@ class Pump implements RaftPump {
   }
 
   #measure(): RaftMetrics {
-    const { driver, log } = this.#options;
+    const { driver, queue, log } = this.#options;
     return new RaftMetrics(driver.platform, {
       isObserver: driver.role === 'observer',
       leadership: () => this.#leadership,
@@ -383,6 +383,7 @@ class Pump implements RaftPump {
       votedId: () => this.#quorumState.votedId,
       hasForeignQuorum: () => this.leader().foreignQuorum !== undefined,
       stalledDiskResignations: () => this.#raft.stalledDiskResignations,
+      oldestWriteAgeMs: () => queue.waitedMs,
       voterCount: () => this.#raft.voters.ids.length,
       isAheadOfRecovery: () => this.isAheadOfRecovery,
     });

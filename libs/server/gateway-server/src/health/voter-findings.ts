@@ -43,7 +43,8 @@ function behindFindings(behind: readonly number[], voterCount: number): readonly
       code: 'CONTROLLER_BEHIND',
       problem: `${subject} down or behind the metadata log. The quorum of ${voterCount} controllers ${margin}.`,
       action:
-        'Start each controller that is down, and restart no other one until `milena quorum describe` shows no lag.',
+        'Start each controller that is down, and check the disk of one that is running. Restart no other controller until ' +
+        '`milena quorum describe` shows no lag.',
       resources: behind.map(nodeName),
     },
   ];
