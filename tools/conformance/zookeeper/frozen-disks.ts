@@ -18,19 +18,23 @@ type Disk = Awaited<ReturnType<typeof mountFreezableDisk>>;
 const frozenMs = 10_000;
 const sessionTimeoutMs = 6_000;
 const lock = '/lock';
+/** Its holder writes during the freeze, which disconnects it. */
+const writersLock = '/writers-lock';
 
 /** Freezes the disk of all servers under a lock's holder and a second contender. `hosts` has one address per server. */
 async function keepsLock(name: string, { disk, hosts }: { disk: Disk; hosts: readonly string[] }, note: Note) {
   const sessions: KazooSession[] = [];
-  async function connect(timeoutMs: number) {
-    const session = await startKazoo(hosts[sessions.length % hosts.length]!, { timeoutMs });
+  async function connect() {
+    const session = await startKazoo(hosts[sessions.length % hosts.length]!, { timeoutMs: sessionTimeoutMs });
     sessions.push(session);
     return session;
   }
   try {
-    const holder = await connect(sessionTimeoutMs);
-    const contender = await connect(sessionTimeoutMs);
-    const writer = await connect(3 * frozenMs);
+    const holder = await connect();
+    const contender = await connect();
+    const writer = await connect();
+    await writer.result('lock', writersLock);
+    await until('the writer to get its lock', 10_000, () => writer.locks.length > 0);
     await holder.result('lock', lock);
     await until('the holder to get the lock', 10_000, () => holder.locks.length > 0);
     await contender.result('lock', lock);
@@ -55,6 +59,8 @@ async function keepsLock(name: string, { disk, hosts }: { disk: Disk; hosts: rea
     expect(contender.locks.length === 0, `${name}: the contender got the lock`);
     expect(holder.connections.length === 1 && contender.connections.length === 1, `${name}: ${states}`);
     await holder.result('sync', lock);
+    note(`${name}: the writer was ${writer.connections.join(', ')}`);
+    expect((await holder.result('children', writersLock)).length === 1, `${name}: the writer lost its lock`);
     const queueAfter = await holder.result('children', lock);
     expect(`${queueAfter}` === `${queue}`, `${name}: the lock's znodes changed from ${queue} to ${queueAfter}`);
     await holder.result('unlock', lock);
