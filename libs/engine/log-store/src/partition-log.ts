@@ -530,6 +530,8 @@ export class PartitionLog {
   }
 
   async #closeFiles(): Promise<void> {
+    // Closing the queue drops the writes that wait for space. None of them was acknowledged, so that is no storage error.
+    this.onFailed = () => undefined;
     for (const segment of this.log.segments.all) await segment.close();
     await this.log.superseded.close();
   }

@@ -161,6 +161,18 @@ describe('a broker whose writes are queued', () => {
     expect(await cluster.readable(1)).toEqual(['first', 'second', 'fourth']);
   });
 
+  it('shuts down without a fatal error while a write waits for space, which it has not acknowledged', async () => {
+    const cluster = await startCluster([1]);
+    const disk = cluster.disk(1);
+    disk.setCapacity(disk.usedBytes() + 10);
+    const response = cluster.produce(1, ['second']);
+    await cluster.time.advance(1000);
+    const { fatal } = cluster.broker(1);
+    await cluster.time.resolve(cluster.broker(1).server.stop());
+    expect(fatal).toEqual([]);
+    expect(response.outcome?.error).not.toBe('NONE');
+  });
+
   it('frees space by retention while the disk cannot even create the next segment', async () => {
     const cluster = new ReplicaFixture({ writesBehind: true, config: { 'log.retention.check.interval.ms': '1000' } });
     await cluster.start(1);
