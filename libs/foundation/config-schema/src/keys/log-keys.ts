@@ -200,7 +200,7 @@ export const LOG_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Memory of each log directory for the writes that wait for its writer thread. While it is full, produce requests to that directory wait. Written records stay in it as long as they fit, and serve the fetches of the tail (see log.tail.bytes).',
+    doc: 'Memory of each log directory for the writes that wait for its writer thread. While it is full, produce requests to that directory wait. Keep it several times as large as the largest batch. Written records stay in it as long as they fit, and serve the fetches of the tail (see log.tail.bytes).',
     differs: 'Not a Kafka config.',
   },
   'log.flush.interval.messages': {
