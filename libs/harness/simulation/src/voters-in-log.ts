@@ -53,8 +53,8 @@ export class VotersInLog {
    * Returns the sets of the log that now ends at `logEnd`, oldest first. Returns the same array until the sets change.
    */
   upTo(logEnd: number): readonly LoggedVoters[] {
-    if (logEnd === this.#logEnd) return this.#sets;
     if (logEnd < this.#logEnd || this.#logEnd < 0 || !this.#isFileThere()) return this.#readAgain(logEnd);
+    if (logEnd === this.#logEnd) return this.#sets;
     this.#logEnd = logEnd;
     const found: LoggedVoters[] = [];
     this.#readFile(this.#file, found);

@@ -65,7 +65,9 @@ export class LeadershipWatch {
     const logEnd = driver.logEndOffset();
     if (logEnd < this.#logEnd) world.mark('a follower threw away a divergent tail');
     const before = this.#sets;
-    const sets = logEnd === this.#logEnd ? before : this.options.voters.upTo(logEnd);
+    // A snapshot from the leader can replace a divergent log that has the same end offset.
+    const isSameLog = logEnd === this.#logEnd && highWatermark === this.#highWatermark;
+    const sets = isSameLog ? before : this.options.voters.upTo(logEnd);
     this.#logEnd = logEnd;
     // Record the commit first: a leader may commit one change and begin the next in the same event.
     if (highWatermark !== this.#highWatermark) checkers.voterChanges.committed(highWatermark, sets);
