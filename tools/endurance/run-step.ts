@@ -3,7 +3,7 @@ import { ACKS_1_TOPIC } from './clients/workload.ts';
 import type { Cluster, PartitionState } from './cluster/cluster.ts';
 import type { Node } from './cluster/node.ts';
 import { EVENTS, isolatedBrokerIds, partitionsAtRisk, type PlacedEvent } from './events/events.ts';
-import { DISTURBANCES, type Effect, type History, type Entry } from './history.ts';
+import { DISTURBANCES, type Effect, type History } from './history.ts';
 import { describeEvent, type Event, type Step } from './schedule.ts';
 import { sleepSeconds, waitFor, waitForFlows } from './wait-for.ts';
 
@@ -145,14 +145,31 @@ async function readCounters({ nodes, system, operator }: Cluster) {
   return lines;
 }
 
+/** Whether cluster health has had a finding within the last `LULL_MS`. */
+function isReported(history: History, code: string) {
+  return history.of('warning').some(({ at, message }) => at > Date.now() - LULL_MS && message.startsWith(code));
+}
+
 /** A broker sets a replica aside if it has lost its topic id, or was moved while the broker was down. */
 async function deleteStrayDirectories({ cluster, history, print }: Run) {
-  const isReported = ({ at, message }: Entry<'warning'>) =>
-    at > Date.now() - LULL_MS && message.startsWith('STRAY_DIRECTORIES');
-  if (!history.of('warning').some(isReported)) return;
+  if (!isReported(history, 'STRAY_DIRECTORIES')) return;
   print('delete the stray directories');
   for (const id of cluster.withRole('broker').flatMap(({ ids }) => ids))
     await cluster.operator.milena(['broker', 'delete-strays', `${id}`, '--all']);
+}
+
+/**
+ * After an outage of all brokers, an upload that was not committed looks like one of another copy of the cluster, and is
+ * retained (decision 91). The audit shows whether its deletion has lost a record.
+ */
+async function deleteUnexplainedObjects({ cluster, history, timeline, print }: Run) {
+  const hadOutage = timeline.some(({ title }) => /last-replica|kill-all/.test(title));
+  if (!hadOutage || !isReported(history, 'UNEXPLAINED_OBJECTS')) return;
+  print('delete the unexplained objects');
+  const key = 'remote.log.unexplained.retention.ms';
+  await cluster.operator.milena(['config', 'set', 'broker', 'default', `${key}=0`]);
+  await waitFor(() => (isReported(history, 'UNEXPLAINED_OBJECTS') ? 'the unexplained objects remain' : undefined));
+  await cluster.operator.milena(['config', 'set', 'broker', 'default', '--delete', key]);
 }
 
 /** Describes a disturbance within the last `LULL_MS`; undefined if there is none. */
@@ -166,6 +183,7 @@ async function runQuietPeriod(run: Run, seconds: number) {
   const { cluster, history, clients } = run;
   clients.setQuiet(true);
   await deleteStrayDirectories(run);
+  await deleteUnexplainedObjects(run);
   let before: string[] = [];
   await waitFor(async () => {
     if (recentDisturbance(history) !== undefined) return recentDisturbance(history);
