@@ -47,6 +47,12 @@ export async function readIndex(
   return bytes.ok ? decodeIndex(partition, segment, bytes.value) : bytes;
 }
 
+/** Consecutive chunks with valid checksums. `bytes` begins with the first chunk, and may extend beyond the last. */
+export interface VerifiedChunks {
+  readonly chunks: readonly Chunk[];
+  readonly bytes: Buffer;
+}
+
 /**
  * Downloads consecutive chunks of the segment `name` in one request, and verifies their lengths and checksums. Returns
  * those before the first corrupt chunk, and fails if there are none.
@@ -55,19 +61,28 @@ export async function readChunks(
   { store, partition, signal }: RemoteAccess,
   name: string,
   chunks: readonly Chunk[],
-): Promise<RemoteResult<{ readonly chunks: readonly Chunk[]; readonly bytes: Buffer }>> {
+): Promise<RemoteResult<VerifiedChunks>> {
   const [first] = chunks;
   const last = chunks.at(-1);
   invariant(first !== undefined && last !== undefined, 'there is a chunk to download', { name });
   const key = objectKey(partition, name, 'log');
   const range = { position: first.position, length: last.position + last.length - first.position };
   const read = await store.getRange(key, range, signal);
-  if (!read.ok) return read;
+  return read.ok ? verifyChunks(key, chunks, read.value) : read;
+}
+
+/**
+ * Verifies the untrusted bytes of consecutive chunks of the object `key`. Returns the chunks before the first corrupt
+ * one, and fails if there are none.
+ */
+export function verifyChunks(key: string, chunks: readonly Chunk[], read: Buffer): RemoteResult<VerifiedChunks> {
+  const [first] = chunks;
+  invariant(first !== undefined, 'there is a chunk to verify', { key });
   const corrupt = chunks.findIndex(({ position, length, crc }) => {
-    const bytes = read.value.subarray(position - first.position, position - first.position + length);
+    const bytes = read.subarray(position - first.position, position - first.position + length);
     return bytes.length < length || crc32c(bytes) !== crc;
   });
   if (corrupt === 0)
     return corruptObject(key, `the checksum of offsets ${first.baseOffset} to ${first.endOffset - 1} does not match`);
-  return { ok: true, value: { chunks: corrupt < 0 ? chunks : chunks.slice(0, corrupt), bytes: read.value } };
+  return { ok: true, value: { chunks: corrupt < 0 ? chunks : chunks.slice(0, corrupt), bytes: read } };
 }

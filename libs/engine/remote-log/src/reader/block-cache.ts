@@ -3,8 +3,8 @@ import { SerialQueue, Waiters, type Counter } from '@milena/platform';
 import type { Block } from './block';
 import type { RemoteLogReaderOptions } from './reader-options';
 
-/** Every block counts as at least this share of the cache, which bounds the number of blocks. */
-const BLOCK_SHARE_MIN = 1 / 1024;
+/** The most blocks that the cache holds. Every block counts as at least that fraction of its memory. */
+export const BLOCKS_MAX = 1024;
 /** Read-ahead stops when blocks that readers still need fill this share of the cache. */
 const READ_AHEAD_SHARE_MAX = 3 / 4;
 /** How often a download that waits checks whether a protection has ended or the quota allows it. */
@@ -132,7 +132,7 @@ export class BlockCache {
   }
 
   #cost(length: number): number {
-    return Math.max(length, Math.floor(BLOCK_SHARE_MIN * this.options.settings().cacheBytes));
+    return Math.max(length, Math.floor(this.options.settings().cacheBytes / BLOCKS_MAX));
   }
 
   #isOverQuota(): boolean {

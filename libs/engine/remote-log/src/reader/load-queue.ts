@@ -4,7 +4,7 @@ import type { RemoteLogReaderOptions } from './reader-options';
 /** A failed load keeps its place for this time, which limits the rate of requests to a store that fails at once. */
 const FAILURE_PAUSE_MS = 100;
 
-/** Work that sends requests to the object store, one at a time. */
+/** Work that sends requests to the object store: one at a time, or those for a segment and its index together. */
 export interface QueuedLoad {
   /** Whether a reader waits for the load. Such loads start before those of the read-ahead. */
   readonly isAwaited: boolean;

@@ -1,12 +1,14 @@
 import type { RemoteMiss, TieredLog } from '@milena/log-store';
 import { failure, success, topicPartitionName, type Offset, type Result } from '@milena/model';
+import type { RemoteSegment } from '../format/manifest';
+import { objectKey } from '../format/object-keys';
 import type { Chunk } from '../format/segment-index';
-import { readChunks, type RemoteAccess } from '../read-objects';
-import type { RemoteError } from '../remote-result';
+import { readChunks, verifyChunks, type RemoteAccess, type VerifiedChunks } from '../read-objects';
+import type { RemoteError, RemoteResult } from '../remote-result';
 import { Block } from './block';
-import type { BlockCache } from './block-cache';
+import type { BlockCache, Reservation } from './block-cache';
 import type { LoadQueue } from './load-queue';
-import type { ReadAhead } from './read-ahead';
+import { windowAfter, type ReadAhead, type ReadAheadWindow } from './read-ahead';
 import { ReadFailures } from './read-failures';
 import type { RemoteLogReaderOptions } from './reader-options';
 import {
@@ -46,18 +48,26 @@ export interface LoadFacts {
  */
 type BlockState = { readonly kind: 'absent' | 'failed' } | LoadingBlock | Block;
 
-/** A block that is `requested` covers only the requested offset, because the index has not been read yet. */
+/** A block that is `requested` covers only the requested offset, because its end is not known yet. */
 type LoadingBlock = OffsetRange &
   ({ readonly kind: 'requested' } | { readonly kind: 'downloading'; readonly length: number });
 
 /** The download of one block. */
 interface Load {
   readonly from: Offset;
-  /** The size to download; at least one chunk is. */
-  readonly bytesMax: number;
+  /** The rest of the read-ahead window, from this block on. Undefined if a reader started the load, for one chunk. */
+  window: ReadAheadWindow | undefined;
   block: LoadingBlock;
   isAwaited: boolean;
   requestedAtMs: number;
+}
+
+/** A download that has ended: the chunks that it requested, their bytes or the error, and its memory. */
+interface Download {
+  readonly segment: IndexedSegment;
+  readonly chunks: readonly Chunk[];
+  readonly read: RemoteResult<VerifiedChunks>;
+  readonly reservation: Reservation;
 }
 
 interface Watcher {
@@ -68,7 +78,8 @@ interface Watcher {
 /** The cached blocks of one remote log, their downloads, and the readers that wait for them. */
 export class PartitionBlocks {
   readonly failures: ReadFailures;
-  readonly #blocks = new Set<Block>();
+  /** The oldest first. Searches begin at the end, where a sequential reader finds its blocks. */
+  readonly #blocks: Block[] = [];
   readonly #loads = new Set<Load>();
   readonly #watchers = new Set<Watcher>();
   /** Where the last sequential reader will continue, if that block is not cached yet. */
@@ -80,7 +91,7 @@ export class PartitionBlocks {
   }
 
   get isIdle(): boolean {
-    return this.#blocks.size + this.#loads.size + this.#watchers.size === 0 && this.failures.latest === undefined;
+    return this.#blocks.length + this.#loads.size + this.#watchers.size === 0 && this.failures.latest === undefined;
   }
 
   /** Returns the cached block with an offset. Otherwise requests its download. */
@@ -100,45 +111,63 @@ export class PartitionBlocks {
     };
   }
 
+  /** Returns the cached block that begins at an offset and has at most `bytesMax`. It requests no download. */
+  cachedFrom(at: Offset, bytesMax: number): Block | undefined {
+    const block = this.#blockAt(at);
+    if (block?.baseOffset !== at || block.length > bytesMax) return undefined;
+    this.options.cache.touch(block);
+    return block;
+  }
+
   /** Converts an error to what a reader gets. */
   toFailure({ message }: RemoteError): ReturnType<typeof failure> {
     const name = topicPartitionName(this.options.log.topicPartition);
     return failure('KAFKA_STORAGE_ERROR', `failed to read the remote log of ${name}: ${message}`);
   }
 
-  /** Extends the downloads ahead of a reader of `block` by one, if its window has space. */
+  /** Fills the window ahead of a reader of `block` with downloads. */
   readAhead(block: Block): void {
-    const { log, queue, readAhead } = this.options;
     const { sequentialBytes } = block;
     if (sequentialBytes < block.length / 2) return;
-    const { windowBytes, requestBytes } = readAhead.plan(this, sequentialBytes);
     const following = this.#blockAt(block.endOffset);
     if (following !== undefined) following.earlierBytes = sequentialBytes;
     else this.#arriving = { at: block.endOffset, sequentialBytes };
-    for (let at = block.endOffset, bytes = 0; bytes < windowBytes && at < log.localLogStartOffset;) {
-      const next = this.#stateAt(at);
-      if (next.kind === 'absent' && queue.isBelow(1 / 2)) this.#start(at, requestBytes, false);
-      if (next.kind !== 'downloading' && next.kind !== 'downloaded') return;
-      bytes += next.length;
-      at = next.endOffset;
-    }
+    this.#fill(block.endOffset, this.options.readAhead.plan(this, sequentialBytes));
   }
 
   /** Drops the blocks, and ends all waits. Downloads in flight are discarded when they end. */
   close(): void {
     this.#isClosed = true;
-    for (const block of this.#blocks) this.options.cache.evict(block);
+    for (const block of [...this.#blocks]) this.options.cache.evict(block);
     this.#wake(() => true);
   }
 
+  /**
+   * Requests the first absent block of a window that begins at `from`. That load requests the next one when its download
+   * starts, so a window can use all free threads, but takes only one place in the queue.
+   */
+  #fill(from: Offset, window: ReadAheadWindow): void {
+    const { log, queue } = this.options;
+    for (let at = from, rest = window; rest.bytes > 0 && rest.blocks > 0 && at < log.localLogStartOffset;) {
+      const next = this.#stateAt(at);
+      if (next.kind === 'absent' && queue.isBelow(1 / 2)) this.#start(at, rest);
+      const waiting = next.kind === 'requested' ? this.#loadAt(at) : undefined;
+      // The reader has advanced since the load was requested.
+      if (waiting?.window !== undefined && waiting.window.blocks < rest.blocks) waiting.window = rest;
+      if (next.kind !== 'downloading' && next.kind !== 'downloaded') return;
+      rest = windowAfter(rest, next.length);
+      at = next.endOffset;
+    }
+  }
+
   #stateAt(at: Offset): BlockState {
-    const block = this.#blockAt(at) ?? this.#loadAt(at)?.block;
+    const loading = this.#loadAt(at)?.block;
+    const block = loading?.kind === 'downloading' ? loading : (this.#blockAt(at) ?? loading);
     return block ?? { kind: this.failures.at(at) === undefined ? 'absent' : 'failed' };
   }
 
   #blockAt(at: Offset): Block | undefined {
-    for (const block of this.#blocks) if (covers(block, at)) return block;
-    return undefined;
+    return this.#blocks.findLast((block) => covers(block, at));
   }
 
   /** Prefers a load that is `downloading`, because another one for the same offset ends without a download. */
@@ -157,14 +186,14 @@ export class PartitionBlocks {
     if (load !== undefined || nowMs < (this.failures.at(at)?.retryAtMs ?? -Infinity)) return true;
     // Every partition may have one load, or those that a request lists first would always fill the queue.
     if (!queue.isBelow(1) && this.#loads.size > 0) return false;
-    this.#start(at, 0, true);
+    this.#start(at, undefined);
     return true;
   }
 
-  #start(from: Offset, bytesMax: number, isAwaited: boolean): void {
+  #start(from: Offset, window: ReadAheadWindow | undefined): void {
     const requestedAtMs = this.options.clock.monotonicMs();
     const block: LoadingBlock = { kind: 'requested', ...oneOffset(from) };
-    const load = { from, bytesMax, block, isAwaited, requestedAtMs, run: () => this.#run(load) };
+    const load = { from, window, block, isAwaited: window === undefined, requestedAtMs, run: () => this.#run(load) };
     this.#loads.add(load);
     this.options.queue.add(load);
   }
@@ -189,32 +218,85 @@ export class PartitionBlocks {
 
   /** Downloads and caches a block. Resolves to undefined if no download is needed, or read-ahead has no memory. */
   async #load(load: Load): Promise<ReadResult<Block> | undefined> {
-    const { catalog, cache, access, clock } = this.options;
+    const { catalog, cache } = this.options;
+    if (load.window === undefined) return this.#loadChunks(load);
+    const entry = await catalog.entryAt(load.from);
+    if (!entry.ok) return entry;
+    const { baseOffset, sizeBytes } = entry.value;
+    const isOneBlock = baseOffset === load.from && sizeBytes <= load.window.requestBytes && this.#isAbsent(entry.value);
+    const spare = isOneBlock ? cache.tryReserveSpare(sizeBytes) : undefined;
+    return spare === undefined ? this.#loadChunks(load) : this.#loadSegment(load, entry.value, spare);
+  }
+
+  /** Downloads a complete segment at the same time as its index, which is then needed only to verify the bytes. */
+  async #loadSegment(
+    load: Load,
+    entry: RemoteSegment,
+    reservation: Reservation,
+  ): Promise<ReadResult<Block> | undefined> {
+    const { catalog, cache, access } = this.options;
+    const key = objectKey(access.partition, entry.name, 'log');
+    this.#markDownloading(load, entry, entry.sizeBytes);
+    const [segment, bytes] = await Promise.all([
+      catalog.indexOf(entry),
+      access.store.getRange(key, { position: 0, length: entry.sizeBytes }, access.signal),
+    ]);
+    if (!segment.ok) {
+      cache.release(reservation);
+      return segment;
+    }
+    const { chunks } = segment.value;
+    const read = bytes.ok ? verifyChunks(key, chunks, bytes.value) : bytes;
+    return this.#finish(load, { segment: segment.value, chunks, read, reservation });
+  }
+
+  /** Reads the index of a segment, and then downloads some of its chunks. */
+  async #loadChunks(load: Load): Promise<ReadResult<Block> | undefined> {
+    const { catalog, cache, access } = this.options;
     const segment = await catalog.segmentAt(load.from);
     if (!segment.ok) return segment;
     let chunks = this.#missingChunks(segment.value, load);
     if (chunks.length === 0) return undefined;
-    const spare = load.bytesMax > 0 ? cache.tryReserveSpare(lengthOf(chunks)) : undefined;
+    const spare = load.window && cache.tryReserveSpare(lengthOf(chunks));
     if (spare === undefined && !load.isAwaited) return undefined;
     if (spare === undefined) chunks = chunks.slice(0, 1);
-    const length = lengthOf(chunks);
-    load.block = { kind: 'downloading', ...rangeOf(chunks), length };
-    const reservation = spare ?? (await cache.reserve(length));
+    this.#markDownloading(load, rangeOf(chunks), lengthOf(chunks));
+    const reservation = spare ?? (await cache.reserve(lengthOf(chunks)));
     const read = await readChunks(access, segment.value.name, chunks);
+    return this.#finish(load, { segment: segment.value, chunks, read, reservation });
+  }
+
+  /** Sets the offsets that a load downloads, and continues its read-ahead after them. */
+  #markDownloading(load: Load, { baseOffset, endOffset }: OffsetRange, length: number): void {
+    load.block = { kind: 'downloading', baseOffset, endOffset, length };
+    if (load.window !== undefined) this.#fill(endOffset, windowAfter(load.window, length));
+  }
+
+  /** Caches the intact chunks of a download, or releases its memory. */
+  #finish({ isAwaited }: Load, { segment, chunks, read, reservation }: Download): ReadResult<Block> | undefined {
+    const { cache, clock } = this.options;
     if (!read.ok || this.#isClosed) {
       cache.release(reservation);
       return read.ok ? undefined : { ...read, range: rangeOf(chunks.slice(0, 1)) };
     }
     const { bytes, chunks: intact } = read.value;
-    const block = new Block(segment.value, intact, { bytes, nowMs: clock.monotonicMs(), isAwaited: load.isAwaited });
+    const block = new Block(segment, intact, { bytes, nowMs: clock.monotonicMs(), isAwaited });
     if (this.#arriving?.at === block.baseOffset) block.earlierBytes = this.#arriving.sequentialBytes;
-    this.#blocks.add(block);
-    cache.add(block, reservation, () => this.#blocks.delete(block));
+    this.#blocks.push(block);
+    cache.add(block, reservation, () => this.#blocks.splice(this.#blocks.indexOf(block), 1));
     return { ok: true, value: block };
   }
 
+  /** Whether no offset of a range is cached, being downloaded or local. */
+  #isAbsent({ baseOffset, endOffset }: OffsetRange): boolean {
+    const overlaps = (other: OffsetRange): boolean => other.baseOffset < endOffset && baseOffset < other.endOffset;
+    for (const { block } of this.#loads) if (block.kind === 'downloading' && overlaps(block)) return false;
+    return endOffset <= this.options.log.localLogStartOffset && !this.#blocks.some(overlaps);
+  }
+
   /** Returns the chunks from the offset of a load on that are neither cached, nor being downloaded, nor local. */
-  #missingChunks(segment: IndexedSegment, { from, bytesMax, isAwaited }: Load): readonly Chunk[] {
+  #missingChunks(segment: IndexedSegment, { from, window, isAwaited }: Load): readonly Chunk[] {
+    const bytesMax = window?.requestBytes ?? 0;
     const missing: Chunk[] = [];
     let bytes = 0;
     for (const chunk of segment.chunks) {

@@ -43,19 +43,8 @@ export class PartitionReader {
     if (gapEnd !== undefined) return { kind: 'ready', records: EMPTY, nextOffset: gapEnd };
     const block = this.blocks.get(read.from);
     if (block.kind === 'remote') return block;
-    try {
-      return this.#readIn(block, read);
-    } catch (error) {
-      if (!(error instanceof MalformedInput)) throw error;
-      const corrupt = corruptObject(objectKey(this.options.access.partition, block.segmentName, 'log'), error.message);
-      this.blocks.failures.add(block, corrupt.error);
-      this.options.onLoaded(
-        { ...corrupt, range: block },
-        { from: read.from, bytes: 0, startMs: this.options.tracer.nowMs() },
-      );
-      this.options.cache.evict(block);
-      return { kind: 'failed', error: this.blocks.toFailure(corrupt.error).error };
-    }
+    const first = this.#tryReadIn(block, read);
+    return first.kind === 'ready' && read.isLookup !== true ? this.#extend(first, read) : first;
   }
 
   /** Runs a search of the indexes in the queue of loads. */
@@ -93,6 +82,41 @@ export class PartitionReader {
   close(): void {
     this.blocks.close();
     for (const end of this.#searches) end(failure('KAFKA_STORAGE_ERROR', 'the log was closed or truncated'));
+  }
+
+  /** Appends the following cached blocks to a small result, or each small segment would cost the client a round trip. */
+  #extend(first: ReadyFetch, read: LogFetch): ReadyFetch {
+    const bytesMax = Math.min(COPIED_BYTES_MAX, read.maxBytes, read.readNowMax ?? Infinity);
+    for (let result = first; ;) {
+      const { records, nextOffset: from, abortedTransactions } = result;
+      if (!Buffer.isBuffer(records) || records.length === 0 || from >= read.upTo) return result;
+      const block = this.blocks.cachedFrom(from, bytesMax - records.length);
+      const next = block && this.#tryReadIn(block, { ...read, from, skipsEmpty: false });
+      if (next?.kind !== 'ready' || !Buffer.isBuffer(next.records) || next.records.length === 0) return result;
+      // A transaction that began earlier is already listed.
+      const begun = next.abortedTransactions?.filter(({ firstOffset }) => firstOffset >= from) ?? [];
+      result = {
+        ...next,
+        records: Buffer.concat([records, next.records]),
+        ...(abortedTransactions && { abortedTransactions: [...abortedTransactions, ...begun] }),
+      };
+    }
+  }
+
+  #tryReadIn(block: Block, read: LogFetch): ReadyFetch | FailedFetch {
+    try {
+      return this.#readIn(block, read);
+    } catch (error) {
+      if (!(error instanceof MalformedInput)) throw error;
+      const corrupt = corruptObject(objectKey(this.options.access.partition, block.segmentName, 'log'), error.message);
+      this.blocks.failures.add(block, corrupt.error);
+      this.options.onLoaded(
+        { ...corrupt, range: block },
+        { from: read.from, bytes: 0, startMs: this.options.tracer.nowMs() },
+      );
+      this.options.cache.evict(block);
+      return { kind: 'failed', error: this.blocks.toFailure(corrupt.error).error };
+    }
   }
 
   #readIn(block: Block, read: LogFetch): ReadyFetch {

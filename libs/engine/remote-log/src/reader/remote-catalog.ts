@@ -39,14 +39,36 @@ export class RemoteCatalog {
     return this.#withManifest(at, (manifest) => this.#segmentAt(manifest, at));
   }
 
+  /** Returns the manifest's entry of the segment that contains an offset. It reads no index. */
+  entryAt(at: Offset): Promise<ReadResult<RemoteSegment>> {
+    return this.#withManifest(at, (manifest) => this.#entryAt(manifest, at));
+  }
+
+  /** Returns the index of a segment. */
+  async indexOf(segment: RemoteSegment): Promise<ReadResult<IndexedSegment>> {
+    const { name } = segment;
+    const load = async (): Promise<RemoteResult<IndexedSegment>> => {
+      const index = await readIndex(this.access, segment);
+      if (!index.ok) return index;
+      // Without the producer snapshot, which can be much larger than the rest.
+      const { chunks, abortedTransactions } = index.value;
+      return { ok: true, value: { name, chunks, abortedTransactions } };
+    };
+    const key = objectKey(this.access.partition, name, 'index');
+    const index = await this.cache.get(key, load, (each) => each.chunks.length + each.abortedTransactions.length);
+    return index.ok ? index : { ...index, range: segment };
+  }
+
   /** Implements `RemoteReader.olderUntil`. */
   olderUntil(timestamp: number, start: Offset): Promise<ReadResult<Offset>> {
     return this.#withManifest(start, async (manifest, state) => {
       // The first segment may match only because of records before `start`.
       for (let from = maxOffset(start, state.startOffset); ;) {
-        const segment = await this.#find(manifest, { from, timestamp });
+        const entry = await this.#find(manifest, { from, timestamp });
+        if (!entry.ok) return entry;
+        if (entry.value === undefined) return { ok: true, value: maxOffset(from, state.endOffset) };
+        const segment = await this.indexOf(entry.value);
         if (!segment.ok) return segment;
-        if (segment.value === undefined) return { ok: true, value: maxOffset(from, state.endOffset) };
         const { chunks } = segment.value;
         const chunk = chunks.find((each) => each.endOffset > from && each.maxTimestamp >= timestamp);
         if (chunk !== undefined) return { ok: true, value: maxOffset(from, chunk.baseOffset) };
@@ -92,25 +114,25 @@ export class RemoteCatalog {
   }
 
   async #segmentAt(manifest: Manifest, at: Offset): Promise<ReadResult<IndexedSegment>> {
+    const entry = await this.#entryAt(manifest, at);
+    return entry.ok ? this.indexOf(entry.value) : entry;
+  }
+
+  async #entryAt(manifest: Manifest, at: Offset): Promise<ReadResult<RemoteSegment>> {
     const found = await this.#find(manifest, { from: at });
     if (!found.ok) return found;
     // A later segment must not stand in for one that retention has removed.
     const segment = found.value;
-    return segment?.chunks.some((chunk) => covers(chunk, at)) === true
-      ? { ok: true, value: segment }
-      : this.#notListed(at);
+    return segment !== undefined && covers(segment, at) ? { ok: true, value: segment } : this.#notListed(at);
   }
 
   async #find(
     manifest: Manifest,
     wanted: Parameters<typeof findSegment>[1],
-  ): Promise<ReadResult<IndexedSegment | undefined>> {
+  ): Promise<ReadResult<RemoteSegment | undefined>> {
     let range = oneOffset(wanted.from);
     const segment = await findSegment(manifest, wanted, (page) => this.#page((range = page)));
-    if (!segment.ok) return { ...segment, range };
-    if (segment.value === undefined) return { ok: true, value: undefined };
-    const index = await this.#index(segment.value);
-    return index.ok ? index : { ...index, range: segment.value };
+    return segment.ok ? segment : { ...segment, range };
   }
 
   readonly #page: PageLoader = (page) =>
@@ -119,19 +141,6 @@ export class RemoteCatalog {
       () => readPage(this.access, page),
       (segments) => segments.length,
     );
-
-  #index(segment: RemoteSegment): Promise<RemoteResult<IndexedSegment>> {
-    const { name } = segment;
-    const load = async (): Promise<RemoteResult<IndexedSegment>> => {
-      const index = await readIndex(this.access, segment);
-      if (!index.ok) return index;
-      // Without the producer snapshot, which can be much larger than the rest.
-      const { chunks, abortedTransactions } = index.value;
-      return { ok: true, value: { name, chunks, abortedTransactions } };
-    };
-    const key = objectKey(this.access.partition, name, 'index');
-    return this.cache.get(key, load, (index) => index.chunks.length + index.abortedTransactions.length);
-  }
 
   #notListed(at: Offset): ReadResult<never> {
     const message = `The committed manifest in ${partitionPrefix(this.access.partition)} has no segment with offset ${at}.`;

@@ -1,4 +1,4 @@
-import { loadBytes } from '@milena/bytes';
+import { crc32c, loadBytes } from '@milena/bytes';
 import { awaitFetch, DEFAULT_LOG_CONFIG, openPartitionLog, type LogFetch, type PartitionLog } from '@milena/log-store';
 import {
   offset,
@@ -9,7 +9,7 @@ import {
   type RemoteLogState,
   type Result,
 } from '@milena/model';
-import { noMeter, noTracer, silentLogger } from '@milena/platform';
+import { noMeter, noTracer, silentLogger, sleep } from '@milena/platform';
 import {
   createMemoryDisk,
   createMemoryObjectService,
@@ -17,18 +17,24 @@ import {
   createSeededRandom,
   createVirtualTime,
 } from '@milena/platform/testing';
-import { batchesOf, encodeBatch } from '@milena/record-batch';
+import { batchesOf, encodeBatch, readBatchHeader } from '@milena/record-batch';
 import { stateOfManifest, type Manifest, type RemoteSegment } from '../format/manifest';
+import { encodeManifest, encodePage } from '../format/manifest-codec';
 import { newObjectName, objectKey, type ObjectKind } from '../format/object-keys';
+import { encodeIndex, linkedSegment } from '../format/segment-index';
 import { readPage } from '../read-objects';
 import type { ReaderSettings } from '../reader/reader-options';
 import { RemoteLogReader } from '../reader/remote-log-reader';
-import { writeManifest } from '../write/write-manifest';
+import { pageOf, writeManifest } from '../write/write-manifest';
 import { writeSegment } from '../write/write-segment';
 
 const URL = 's3://bucket/cluster';
 /** The size of a batch from `batch` with the default value. */
 export const BATCH_BYTES = 1000;
+/** The size of each segment of a quiet partition. */
+export const QUIET_BYTES = 140;
+/** The broker's default, which only quiet partitions use here. */
+const QUIET_SEGMENTS_PER_PAGE = 128;
 
 /** Returns the value of a result that must be a success. */
 export function valueOf<T>(result: { readonly ok: true; readonly value: T } | { readonly ok: false }): T {
@@ -119,6 +125,13 @@ export class ReaderFixture {
   /** Creates a partition with remote segments of equal batches. */
   uniform(segments: number, batchesEach: number): Promise<TieredPartition> {
     return this.tiered(Array.from({ length: segments }, () => Array.from({ length: batchesEach }, () => batch())));
+  }
+
+  /** Creates a partition whose remote segments have one small batch each, as after hourly uploads. */
+  async quiet(segments: number): Promise<TieredPartition> {
+    const partition = await this.tiered([new Array<Buffer>(segments).fill(batch({}, QUIET_BYTES - 70))]);
+    partition.splitRemoteLog();
+    return partition;
   }
 }
 
@@ -213,6 +226,38 @@ class TieredPartition {
     return this.state;
   }
 
+  /** Replaces the remote log with one segment per batch. This is much faster than an upload and a commit for each. */
+  splitRemoteLog(): void {
+    const { partition } = this.#access;
+    const put = (name: string, kind: ObjectKind, bytes: Buffer): void =>
+      void this.fixture.service.objects.set(`${URL}/${objectKey(partition, name, kind)}`, bytes);
+    this.segments.length = 0;
+    for (const bytes of this.appended) {
+      const name = this.#newName();
+      const { baseOffset, nextOffset: endOffset, maxTimestamp } = readBatchHeader(bytes);
+      const chunks = [{ baseOffset, endOffset, position: 0, length: bytes.length, maxTimestamp, crc: crc32c(bytes) }];
+      const times = { minTimestamp: maxTimestamp, retentionTimestamp: maxTimestamp };
+      const index = { chunks, baseOffset, ...times, lastEpoch: 0, previous: '' };
+      const state = { abortedTransactions: [], epochs: [], producerSnapshot: Buffer.alloc(0) };
+      const encoded = encodeIndex(partition, name, { ...index, ...state });
+      put(name, 'log', bytes);
+      put(name, 'index', encoded);
+      this.segments.push(linkedSegment(name, index, encoded));
+    }
+    const segments = [...this.segments];
+    const pages = [];
+    while (segments.length > QUIET_SEGMENTS_PER_PAGE) {
+      const name = this.#newName();
+      const full = segments.splice(0, QUIET_SEGMENTS_PER_PAGE);
+      put(name, 'page', encodePage(partition, name, full));
+      pages.push(pageOf(name, full));
+    }
+    const name = this.#newName();
+    this.#manifest = { ...partition, name, topicName: 'events', startOffset: ZERO_OFFSET, pages, segments };
+    put(name, 'manifest', encodeManifest(this.#manifest));
+    this.state = stateOfManifest(this.#manifest);
+  }
+
   /** The URL of an object of a segment. */
   urlOf(segment: number, kind: ObjectKind): string {
     return `${URL}/${objectKey(this.#access.partition, this.segments[segment]?.name ?? '', kind)}`;
@@ -237,14 +282,21 @@ class TieredPartition {
     return attempt.kind === 'remote' ? attempt.failure?.code : undefined;
   }
 
-  /** Reads from an offset to the end of the log or the first error. The caller must advance the time. */
-  async consume(start = 0, fields: Partial<LogFetch> = {}): Promise<{ bytes: Buffer; error?: Result<never> }> {
+  /**
+   * Reads from an offset to the end of the log or the first error, with `roundTripMs` between a response and the next
+   * fetch. The caller must advance the time.
+   */
+  async consume(
+    start = 0,
+    { roundTripMs = 0, ...fields }: Partial<LogFetch> & { readonly roundTripMs?: number } = {},
+  ): Promise<{ bytes: Buffer; error?: Result<never> }> {
     const parts: Buffer[] = [];
     for (let from = start; from < this.log.logEndOffset;) {
       const read = await awaitFetch(this.fetch(from, fields));
       if (!read.ok) return { bytes: Buffer.concat(parts), error: read };
       parts.push(await loadBytes(read.value.records));
       from = read.value.nextOffset;
+      if (roundTripMs > 0) await sleep(this.fixture.time.timers, roundTripMs);
     }
     return { bytes: Buffer.concat(parts) };
   }
