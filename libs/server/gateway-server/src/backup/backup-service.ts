@@ -1,105 +1,161 @@
-import { fromBinary, type MessageInitShape } from '@bufbuild/protobuf';
+import type { MessageInitShape } from '@bufbuild/protobuf';
 import { durationFromMs } from '@bufbuild/protobuf/wkt';
 import {
   adminMethods,
+  resourceId,
   type AdminCall,
   type AdminMethod,
   type AdminRequest,
-  type AdminStream,
-  type AdminStreamCall,
+  type AdminResponse,
 } from '@milena/admin-api';
 import { brokerBackupRpcs, type Plain } from '@milena/cluster-protocol';
-import { OFFSETS_TOPIC } from '@milena/metadata';
+import { OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
 import { failure, idsText, success, type Result } from '@milena/model';
-import { BackupService, RestoreClusterResponseSchema, type BackupSchema } from '@milena/proto/admin/backup';
+import { BackupService, type BackupSchema } from '@milena/proto/admin/backup';
+import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { BackupStatus } from '@milena/proto/broker/broker_backup';
 import type { GatewayContext } from '../gateway-context';
 import { timestampMessage } from '../timestamp';
+import { brokerStatuses, type BrokerStatus } from './broker-statuses';
 import { describeLoss } from './describe-loss';
+import { isOverdue, recoveryPointMs } from './recovery-point-age';
+import { restoreCluster, restoreTopic, verifyBackup } from './restore-runs';
 import { rebuildManifest, resumeRetention, takeOverStore } from './store-repairs';
-import { tieredBrokerIds } from './tiered-broker-ids';
+import { coordinatorId } from './tiered-broker-ids';
+import { topicBackups } from './topic-backups';
 
-const BACK_UP_TIMEOUT_MS = 300_000;
-const REPORT_POLL_MS = 200;
-/** A broker that does not respond this many times in a row ends the stream. The restore may still be running. */
-const REPORT_ATTEMPTS_MAX = 5;
+/** How long the gateway waits for uploads, and for the deletions of a purge. */
+const STORE_TIMEOUT_MS = 300_000;
+/** Added to a broker's own timeout, whose error names what the recovery point waits for. */
+const RESPONSE_MARGIN_MS = 5_000;
 
-interface BrokerStatus {
-  readonly brokerId: number;
-  readonly response: Result<{ readonly status: Plain<BackupStatus> }>;
-}
+type BackupResponse = Promise<Result<{ readonly backup: MessageInitShape<typeof BackupSchema> }>>;
 
 /** The handlers of BackupService. The brokers do the work, because only they have access to the object store. */
 export function backupService(context: GatewayContext): readonly AdminMethod[] {
   return adminMethods(BackupService, {
-    async getBackup(_request, call) {
-      const statuses = await callBrokers(context, brokerBackupRpcs.getBackupStatus, call);
-      return statuses.ok
-        ? success({ backup: withLoss(backupMessage(context, statuses.value), statuses.value) })
-        : statuses;
-    },
-    async createBackup(_request, call) {
-      const statuses = await callBrokers(context, brokerBackupRpcs.backUp, call, BACK_UP_TIMEOUT_MS);
-      if (!statuses.ok) return statuses;
-      const backup = backupMessage(context, statuses.value);
-      if (backup.problems.length === 0) return success({ backup: withLoss(backup, statuses.value) });
-      return failure('KAFKA_STORAGE_ERROR', `The backup is not complete. ${backup.problems.join(' ')}`);
-    },
+    getBackup: (request, call) => getBackup(context, request, call),
+    createBackup: ({ wait }, call) => (wait ? completePoint(context, call) : beginPoint(context, call)),
     restoreCluster: (request, call) => restoreCluster(context, request, call),
+    restoreTopic: (request, call) => restoreTopic(context, request, call),
+    verifyBackup: (request, call) => verifyBackup(context, request, call),
+    purgeDeletedTopic: (request, call) => purgeDeletedTopic(context, request, call),
     takeOverStore: (request, call) => takeOverStore(context, request, call),
     resumeRetention: (request, call) => resumeRetention(context, request, call),
     rebuildManifest: (request, call) => rebuildManifest(context, request, call),
   });
 }
 
-/** Calls the unfenced brokers that have tiered storage, of which there is at least one. The result is in order of id. */
-async function callBrokers(
+/** Uses the gateway's own metadata, so that it needs no quorum. */
+async function getBackup(
   context: GatewayContext,
-  rpc: typeof brokerBackupRpcs.getBackupStatus,
+  { includeTopics }: Pick<AdminRequest<typeof BackupService, 'getBackup'>, 'includeTopics'>,
   call: AdminCall,
-  timeoutMs?: number,
-): Promise<Result<readonly BrokerStatus[]>> {
-  const ids = tieredBrokerIds(context);
-  if (!ids.ok) return ids;
-  const statuses = ids.value.map(async (id) => ({
-    brokerId: id,
-    response: await context.callBroker(id, rpc, {}, call, timeoutMs),
-  }));
-  return success(await Promise.all(statuses));
+): BackupResponse {
+  const metadata = context.metadata();
+  if (!metadata.ok) return metadata;
+  const { image } = metadata.value;
+  const [brokers, topics] = await Promise.all([
+    brokerStatuses(context, brokerBackupRpcs.getBackupStatus, call),
+    includeTopics ? topicBackups(context, image, call) : success({}),
+  ]);
+  if (!brokers.ok) return brokers;
+  const backup = backupMessage(context, image, brokers.value);
+  const problems = [
+    ...backup.problems,
+    ...statusesOf(brokers.value).flatMap(({ recoveryPointProblem }) =>
+      recoveryPointProblem === '' ? [] : [`The next recovery point is not complete: ${recoveryPointProblem}`],
+    ),
+    ...(topics.ok ? [] : [`What the backup has of each topic is unknown: ${topics.error.message}`]),
+  ];
+  return success({ backup: { ...backup, ...(topics.ok && topics.value), problems } });
+}
+
+async function beginPoint(context: GatewayContext, call: AdminCall): BackupResponse {
+  const brokers = await brokerStatuses(context, brokerBackupRpcs.backUp, call, STORE_TIMEOUT_MS);
+  if (!brokers.ok) return brokers;
+  const metadata = context.metadata();
+  if (!metadata.ok) return metadata;
+  const { image } = metadata.value;
+  const problems = uploadProblems(context, image, brokers.value);
+  if (problems.length > 0) return failure('KAFKA_STORAGE_ERROR', `The backup is not complete. ${problems.join(' ')}`);
+  const begun = await createRecoveryPoint(context, 0, call);
+  return begun.ok ? success({ backup: backupMessage(context, image, brokers.value) }) : begun;
+}
+
+async function completePoint(context: GatewayContext, call: AdminCall): BackupResponse {
+  const completed = await createRecoveryPoint(context, STORE_TIMEOUT_MS, call);
+  if (!completed.ok) return completed;
+  // The time of the point is in the metadata log, which this gateway may not have applied that far.
+  const caughtUp = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
+  return caughtUp.ok ? getBackup(context, { includeTopics: false }, call) : caughtUp;
+}
+
+async function createRecoveryPoint(context: GatewayContext, waitMs: number, call: AdminCall) {
+  const id = coordinatorId(context);
+  if (!id.ok) return id;
+  const timeoutMs = waitMs + RESPONSE_MARGIN_MS;
+  return context.callBroker(id.value, brokerBackupRpcs.createRecoveryPoint, { waitMs }, call, timeoutMs);
+}
+
+async function purgeDeletedTopic(
+  context: GatewayContext,
+  { name }: AdminRequest<typeof BackupService, 'purgeDeletedTopic'>,
+  call: AdminCall,
+): AdminResponse<typeof BackupService, 'purgeDeletedTopic'> {
+  const id = coordinatorId(context);
+  if (!id.ok) return id;
+  const request = { topic: resourceId(name) };
+  const purged = await context.callBroker(
+    id.value,
+    brokerBackupRpcs.purgeDeletedTopic,
+    request,
+    call,
+    STORE_TIMEOUT_MS,
+  );
+  if (!purged.ok) return purged;
+  return success({ topicCount: purged.value.topicCount, objectCount: BigInt(purged.value.objectCount) });
 }
 
 function statusesOf(brokers: readonly BrokerStatus[]): readonly Plain<BackupStatus>[] {
   return brokers.flatMap(({ response }) => (response.ok ? [response.value.status] : []));
 }
 
-/** Adds a loss of offsets or schemas to the problems. Unlike the other problems, it does not fail CreateBackup. */
-function withLoss(backup: ReturnType<typeof backupMessage>, brokers: readonly BrokerStatus[]) {
-  const loss = describeLoss(statusesOf(brokers));
-  return loss === undefined ? backup : { ...backup, problems: [`${loss.problem} ${loss.action}`, ...backup.problems] };
-}
-
-function backupMessage(context: GatewayContext, brokers: readonly BrokerStatus[]) {
+function backupMessage(context: GatewayContext, image: MetadataImage, brokers: readonly BrokerStatus[]) {
   const statuses = statusesOf(brokers);
-  const writers = statuses.filter(
-    (each) => each.uploadsMetadata || each.uploadsSchemas || each.offsetsPartitionCount > 0,
-  );
-  const orphans = partsWithoutWriter(context, statuses);
-  const timeMs = Math.min(...writers.map(({ lastSuccessMs }) => lastSuccessMs));
   const [{ url = '', intervalMs = -1 } = {}] = statuses;
-  const noWriter = `No broker that responds uploads ${orphans.join(' and ')}.`;
+  const pointMs = recoveryPointMs(image);
+  const loss = describeLoss(statuses);
   return {
     url,
-    ...(orphans.length === 0 && timeMs >= 0 && { time: timestampMessage(timeMs) }),
+    ...(pointMs !== undefined && { time: timestampMessage(pointMs) }),
     ...(intervalMs > 0 && { interval: durationFromMs(intervalMs) }),
+    overdue: isOverdue({ sinceMs: pointMs, intervalMs, nowMs: context.platform.clock.wallMs() }),
     encrypted: statuses.length > 0 && statuses.every(({ encrypted }) => encrypted),
-    problems: [...brokerProblems(brokers), ...(orphans.length > 0 ? [noWriter] : [])],
+    problems: [
+      ...(loss === undefined ? [] : [`${loss.problem} ${loss.action}`]),
+      ...uploadProblems(context, image, brokers),
+    ],
   } satisfies MessageInitShape<typeof BackupSchema>;
 }
 
-function partsWithoutWriter(context: GatewayContext, statuses: readonly Plain<BackupStatus>[]): readonly string[] {
-  const metadata = context.metadata();
-  const partitionsOf = (topic: string): number =>
-    (metadata.ok ? metadata.value.image.topicByName(topic)?.partitionCount : undefined) ?? 0;
+/** Why the metadata, the group offsets or the schemas are not uploaded. Only these problems fail CreateBackup. */
+function uploadProblems(
+  context: GatewayContext,
+  image: MetadataImage,
+  brokers: readonly BrokerStatus[],
+): readonly string[] {
+  const orphans = partsWithoutWriter(context, image, statusesOf(brokers));
+  const noWriter = `No broker that responds uploads ${orphans.join(' and ')}.`;
+  return [...brokerProblems(brokers), ...(orphans.length > 0 ? [noWriter] : [])];
+}
+
+function partsWithoutWriter(
+  context: GatewayContext,
+  image: MetadataImage,
+  statuses: readonly Plain<BackupStatus>[],
+): readonly string[] {
+  const partitionsOf = (topic: string): number => image.topicByName(topic)?.partitionCount ?? 0;
   const hasSchemas = partitionsOf(context.server.string('schema.registry.topic')) > 0;
   const offsets = statuses.reduce((left, each) => left - each.offsetsPartitionCount, partitionsOf(OFFSETS_TOPIC));
   return [
@@ -120,35 +176,4 @@ function brokerProblems(brokers: readonly BrokerStatus[]): readonly string[] {
     if (problem !== '') byProblem.set(problem, [...(byProblem.get(problem) ?? []), brokerId]);
   }
   return [...byProblem].map(([problem, ids]) => `On ${idsText('broker', ids)}: ${problem}`);
-}
-
-async function* restoreCluster(
-  context: GatewayContext,
-  { validateOnly, takeOver, allowDataLoss, unlimitedRetention }: AdminRequest<typeof BackupService, 'restoreCluster'>,
-  call: AdminStreamCall,
-): AdminStream<typeof BackupService, 'restoreCluster'> {
-  const { principal, remoteAddress, access } = call;
-  const brokers = await callBrokers(context, brokerBackupRpcs.getBackupStatus, call);
-  if (!brokers.ok) return yield brokers;
-  // Two restores must not run side by side, and a broker that does not respond may be running one.
-  for (const { response } of brokers.value) if (!response.ok) return yield response;
-  const running = brokers.value.find(({ response }) => response.ok && response.value.status.restoring);
-  const { brokerId = -1 } = running ?? brokers.value[0] ?? {};
-  const request = { principal, remoteAddress, validateOnly, takeOver, allowDataLoss, unlimitedRetention };
-  const started = await context.callBroker(brokerId, brokerBackupRpcs.startRestore, request, call);
-  if (!started.ok) return yield started;
-  // Without the trace, which would otherwise get a span for every poll.
-  const untraced = { principal, remoteAddress, access };
-  for (let position = 0, failures = 0; !call.signal.aborted;) {
-    const read = { runId: started.value.runId, position };
-    const page = await context.callBroker(brokerId, brokerBackupRpcs.readRestoreReport, read, untraced);
-    failures = page.ok ? 0 : failures + 1;
-    const isSilent = !page.ok && ['REQUEST_TIMED_OUT', 'BROKER_NOT_AVAILABLE'].includes(page.error.code);
-    if (!page.ok && (!isSilent || failures === REPORT_ATTEMPTS_MAX)) return yield page;
-    const { messages = [], complete = false } = page.ok ? page.value : {};
-    for (const message of messages) yield success(fromBinary(RestoreClusterResponseSchema, message));
-    if (complete) return;
-    position += messages.length;
-    if (messages.length === 0) await call.sleep(REPORT_POLL_MS);
-  }
 }

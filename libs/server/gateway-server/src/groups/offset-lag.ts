@@ -20,7 +20,7 @@ export interface LogEnds {
 export async function logEnds(
   context: GatewayContext,
   image: MetadataImage,
-  offsets: readonly Plain<GroupOffset>[],
+  offsets: readonly Pick<Plain<GroupOffset>, 'topicPartition'>[],
   call: AdminCall,
 ): Promise<LogEnds> {
   const distinct = new Map(offsets.map(({ topicPartition }) => [partitionKey(topicPartition), topicPartition]));

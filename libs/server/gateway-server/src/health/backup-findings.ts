@@ -3,12 +3,10 @@ import type { Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import type { BackupStatus } from '@milena/proto/broker/broker_backup';
 import { describeLoss } from '../backup/describe-loss';
+import { isOverdue, recoveryPointMs } from '../backup/recovery-point-age';
 import type { StorageReport } from '../tiering/tiered-storage';
-import { named, type Finding } from './finding';
+import { named, type Finding, type NodeReport } from './finding';
 import { storeCause } from './tiering-findings';
-
-/** A backup is overdue after this many intervals without a success. */
-const INTERVALS_MAX = 3;
 
 /** What one broker has just reported about its part of the backup. */
 export interface BackupReport {
@@ -16,30 +14,53 @@ export interface BackupReport {
   readonly status: Plain<BackupStatus>;
 }
 
+interface Reports {
+  readonly backups: readonly BackupReport[];
+  readonly storage: readonly StorageReport[];
+  readonly nodes: readonly NodeReport[];
+}
+
 /**
  * Describes a backup that has a pinned upload, fails, is overdue or suspended, or omits the users. A disabled backup is no
  * finding.
  */
-export function backupFindings(
-  image: MetadataImage,
-  { backups, storage }: { readonly backups: readonly BackupReport[]; readonly storage: readonly StorageReport[] },
-  nowMs: number,
-): readonly Finding[] {
+export function backupFindings(image: MetadataImage, reports: Reports, nowMs: number): readonly Finding[] {
+  const { backups, storage } = reports;
   const onDuty = backups.filter(
     ({ status }) =>
       status.intervalMs > 0 && (status.uploadsMetadata || status.uploadsSchemas || status.offsetsPartitionCount > 0),
   );
-  const isOverdue = ({ lastSuccessMs, intervalMs }: Plain<BackupStatus>) =>
-    lastSuccessMs >= 0 && nowMs - lastSuccessMs > Math.max(60_000, INTERVALS_MAX * intervalMs);
-  const failing = onDuty.filter(
-    ({ status }) => status.error !== '' || status.suspendedReason !== '' || isOverdue(status),
-  );
+  const failing = onDuty.filter(({ status }) => status.error !== '' || status.suspendedReason !== '');
   const isKeyMissing = onDuty.some(({ status }) => status.uploadsMetadata && !status.encrypted);
   const loss = describeLoss(onDuty.map(({ status }) => status));
   return [
     ...(loss === undefined ? [] : [{ code: 'BACKUP_FAILING' as const, ...loss, resources: [] }]),
-    ...(failing.length === 0 ? [] : [failingBackup(image, failing, storage)]),
+    // A part that fails also holds the recovery point back.
+    ...(failing.length === 0 ? overduePoint(image, reports, nowMs) : [failingBackup(image, failing, storage)]),
     ...(isKeyMissing && hasUsers(image) ? [WITHOUT_USERS] : []),
+  ];
+}
+
+function overduePoint(image: MetadataImage, { backups, storage, nodes }: Reports, nowMs: number): readonly Finding[] {
+  const coordinator = backups.find(({ status }) => status.uploadsMetadata);
+  if (coordinator === undefined) return [];
+  const { brokerId, status } = coordinator;
+  const pointMs = recoveryPointMs(image);
+  // A restore may have ended long after the broker's start, so a first point without a problem is not overdue.
+  const startMs = nodes.find(({ nodeId }) => nodeId === brokerId && status.recoveryPointProblem !== '')?.startTimeMs;
+  if (!isOverdue({ sinceMs: pointMs ?? startMs, intervalMs: status.intervalMs, nowMs })) return [];
+  return [
+    {
+      code: 'RECOVERY_POINT_OVERDUE',
+      problem:
+        pointMs === undefined
+          ? 'The backup has no recovery point, so a restore would bring back no group offsets and no compacted topics.'
+          : 'The newest recovery point is overdue, so a restore would lose more than `remote.log.backup.interval.ms` of work.',
+      action:
+        '`milena backup status` shows what the next point waits for. Fix that, and run `milena backup create --wait`.',
+      resources: [brokerName(brokerId)],
+      ...storeCause(storage.filter((report) => report.brokerId === brokerId)),
+    },
   ];
 }
 

@@ -52,7 +52,7 @@ export async function checkHealth(context: GatewayContext, call: AdminCall): Pro
     ...ofCertificates,
     ...ofEventLoops,
     ...ofMirrors,
-    ...backupFindings(image, { backups, storage }, nowMs),
+    ...backupFindings(image, { backups, storage, nodes }, nowMs),
   ]);
 }
 

@@ -1,7 +1,8 @@
 import type { MetadataRecord } from '@milena/metadata';
 import { BrokerTiering_State as State } from '@milena/proto/admin/tiered_storage';
-import { testUuid } from '../testing/gateway-fixture';
+import { GatewayFixture, testUuid } from '../testing/gateway-fixture';
 import { cluster, codes, health, type Scenario } from '../testing/health-scenario';
+import { recoveryPoint } from '../testing/recovery-point';
 
 const ORDERS = { count: 2, topics: ['orders'] };
 const failing = (state: State, cause: string) => ({
@@ -84,10 +85,9 @@ describe('the backup', () => {
   it.each([
     ['has failed', { error: 'denied' }, ['BACKUP_FAILING']],
     ['is suspended', { suspendedReason: 'a restore is awaited' }, ['BACKUP_FAILING']],
-    ['is overdue', { lastSuccessMs: 0 }, ['BACKUP_FAILING']],
-    ['has not run since the start', { lastSuccessMs: -1 }, []],
-    ['is old on a broker that has no part in it', { lastSuccessMs: 0, uploadsMetadata: false }, []],
-    ['is disabled', { lastSuccessMs: 0, intervalMs: 0 }, []],
+    ['has an old part, which only the next point renews', { lastSuccessMs: 0 }, []],
+    ['has failed on a broker that has no part in it', { error: 'denied', uploadsMetadata: false }, []],
+    ['is disabled', { error: 'denied', intervalMs: 0 }, []],
   ])('%s', async (_, status, expected) => {
     expect(codes(await tiered({}, { backups: { 1: status } }))).toEqual(expected);
   });
@@ -98,9 +98,32 @@ describe('the backup', () => {
     ['an interrupted copy', 's3://bucket/other', '`milena restore`'],
   ])('names the command for %s', async (_, sourceUrl, command) => {
     const records: MetadataRecord[] =
-      sourceUrl === undefined ? [] : [{ type: 'RestoreRecord', sourceUrl, generation: 1, isComplete: false }];
+      sourceUrl === undefined
+        ? []
+        : [{ type: 'RestoreRecord', sourceUrl, generation: 1, recoveryPoint: '', isComplete: false }];
     const backups = { 1: { url: 's3://bucket/own', suspendedReason: 'The restore is not complete.' } };
     expect((await tiered({}, { backups, records })).findings?.[0]?.action).toContain(command);
+  });
+
+  const WAITING = { recoveryPointProblem: 'orders-0 has an open transaction' };
+  const OVERDUE = 'RECOVERY_POINT_OVERDUE';
+
+  it.each([
+    ['is three intervals old', 170_000, { intervalMs: 60_000, ...WAITING }, []],
+    ['is older', 190_000, { intervalMs: 60_000 }, [OVERDUE]],
+    ['is less than a minute old', 50_000, { intervalMs: 1_000 }, []],
+    ['is old because a part fails', 190_000, { intervalMs: 60_000, error: 'denied' }, ['BACKUP_FAILING']],
+    ['is old because the backup is disabled', 190_000, { intervalMs: -1 }, []],
+    ['is missing, and nothing holds it back', undefined, {}, []],
+    ['is missing, and has long been held back', undefined, WAITING, [OVERDUE]],
+  ])('the newest recovery point %s', async (_, ageMs, status, expected) => {
+    const records = ageMs === undefined ? [] : [recoveryPoint(new GatewayFixture().time.clock.wallMs() - ageMs)];
+    expect(codes(await tiered({}, { backups: { 1: status }, records, nodes: { 1: {} } }))).toEqual(expected);
+  });
+
+  it('blames the store for an overdue recovery point', async () => {
+    const report = await tiered({ 1: DENIED }, { backups: { 1: {} }, records: [recoveryPoint(1_000)] });
+    expect(codes(report)).toEqual(['OBJECT_STORE_UNAVAILABLE', `${OVERDUE} < OBJECT_STORE_UNAVAILABLE`]);
   });
 
   it('reports lost schemas while an upload is pinned', async () => {

@@ -42,6 +42,8 @@ const clusterOr =
     access.may(operation, 'CLUSTER') ? [] : permission(name, access);
 /** The permission of Kafka's WriteTxnMarkers. A denial names ALTER, because CLUSTER_ACTION is meant for brokers. */
 const writesMarkers = clusterOr('CLUSTER_ACTION', cluster('ALTER'));
+/** A restore creates topics, configs, quotas, users and ACLs. Its dry run names all topics of another cluster. */
+const restores = both(cluster('ALTER'), both(cluster('ALTER_CONFIGS'), cluster('CREATE')));
 /** Allows every caller. For data that Kafka shows to all clients, and for lists that their handlers filter by ACL. */
 const allowAll: Permission = () => [];
 
@@ -73,13 +75,16 @@ const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('PlanBalance ListPlannedMoves GetBalance', cluster('DESCRIBE')),
   ...all('ExecuteBalance CancelBalance SetReplicationFactor', cluster('ALTER')),
   ...all('DecommissionBroker RecommissionBroker StartBrokerMaintenance EndBrokerMaintenance', cluster('ALTER')),
+  // The handler lists only the topics that the caller may describe.
   ...all('GetBackup', cluster('DESCRIBE')),
-  ...all('CreateBackup TakeOverStore', cluster('ALTER')),
+  ...all('CreateBackup VerifyBackup TakeOverStore', cluster('ALTER')),
   // Resumed retention deletes records of any tiered topic, and the response names those topics.
   ...all('ResumeRetention', both(cluster('ALTER'), cluster('ALTER_CONFIGS'))),
   ...all('RebuildManifest', both(cluster('ALTER'), topic('DESCRIBE'))),
-  // A restore creates topics, configs, quotas, users and ACLs. Its dry run names all topics of another cluster.
-  ...all('RestoreCluster', both(cluster('ALTER'), both(cluster('ALTER_CONFIGS'), cluster('CREATE')))),
+  ...all('RestoreCluster', restores),
+  // A copy under another name is readable under the ACLs of that name.
+  ...all('RestoreTopic', both(restores, topic('READ'))),
+  ...all('PurgeDeletedTopic', both(restores, topic('DELETE'))),
   // The handlers list only the topics that the caller may describe. As in Kafka, cluster DESCRIBE reveals their names.
   ...all('GetMirrorLink ListMirrorLinks ListMirrorTopics ListMirrorPartitions', cluster('DESCRIBE')),
   // A link makes brokers connect to an address that the caller chooses.

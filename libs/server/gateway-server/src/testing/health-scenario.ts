@@ -160,6 +160,7 @@ function tieringRpcs(fixture: GatewayFixture, { storage, backups }: Scenario, id
     encrypted: true,
     intervalMs: 300_000,
     pins: [],
+    recoveryPointProblem: '',
     lastSuccessMs: fixture.time.clock.wallMs(),
   };
   const status = { ...current, offsetsPartitionCount: 0, error: '', suspendedReason: '', ...backups?.[id] };

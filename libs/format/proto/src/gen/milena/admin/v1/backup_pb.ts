@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/admin/v1/backup.proto.
  */
 export const file_milena_admin_v1_backup: GenFile = /*@__PURE__*/
-  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvYmFja3VwLnByb3RvEg9taWxlbmEuYWRtaW4udjEikQEKBkJhY2t1cBILCgN1cmwYASABKAkSKAoEdGltZRgCIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASKwoIaW50ZXJ2YWwYAyABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24SEQoJZW5jcnlwdGVkGAQgASgIEhAKCHByb2JsZW1zGAUgAygJIhIKEEdldEJhY2t1cFJlcXVlc3QiPAoRR2V0QmFja3VwUmVzcG9uc2USJwoGYmFja3VwGAEgASgLMhcubWlsZW5hLmFkbWluLnYxLkJhY2t1cCIVChNDcmVhdGVCYWNrdXBSZXF1ZXN0Ij8KFENyZWF0ZUJhY2t1cFJlc3BvbnNlEicKBmJhY2t1cBgBIAEoCzIXLm1pbGVuYS5hZG1pbi52MS5CYWNrdXAidwoVUmVzdG9yZUNsdXN0ZXJSZXF1ZXN0EhUKDXZhbGlkYXRlX29ubHkYASABKAgSEQoJdGFrZV9vdmVyGAIgASgIEhcKD2FsbG93X2RhdGFfbG9zcxgDIAEoCBIbChN1bmxpbWl0ZWRfcmV0ZW50aW9uGAQgASgIIvoBChZSZXN0b3JlQ2x1c3RlclJlc3BvbnNlEjQKCHByb2dyZXNzGAEgASgLMiAubWlsZW5hLmFkbWluLnYxLlJlc3RvcmVQcm9ncmVzc0gAEjgKDnJlc3RvcmVkX3RvcGljGAIgASgLMh4ubWlsZW5hLmFkbWluLnYxLlJlc3RvcmVkVG9waWNIABIyCgd3YXJuaW5nGAMgASgLMh8ubWlsZW5hLmFkbWluLnYxLlJlc3RvcmVXYXJuaW5nSAASMgoHc3VtbWFyeRgEIAEoCzIfLm1pbGVuYS5hZG1pbi52MS5SZXN0b3JlU3VtbWFyeUgAQggKBnJlcG9ydCJICg9SZXN0b3JlUHJvZ3Jlc3MSDAoEc3RlcBgBIAEoCRISCgpkb25lX2NvdW50GAIgASgFEhMKC3RvdGFsX2NvdW50GAMgASgFIpoBCg1SZXN0b3JlZFRvcGljEgwKBG5hbWUYASABKAkSFwoPcGFydGl0aW9uX2NvdW50GAIgASgFEhoKEnJlcGxpY2F0aW9uX2ZhY3RvchgDIAEoBRIOCgZ0aWVyZWQYBCABKAgSNgoKcGFydGl0aW9ucxgFIAMoCzIiLm1pbGVuYS5hZG1pbi52MS5SZXN0b3JlZFBhcnRpdGlvbiL6AQoRUmVzdG9yZWRQYXJ0aXRpb24SHAoPcGFydGl0aW9uX2luZGV4GAEgASgFSACIAQESGQoMc3RhcnRfb2Zmc2V0GAIgASgDSAGIAQESFwoKZW5kX29mZnNldBgDIAEoA0gCiAEBEhIKCnNpemVfYnl0ZXMYBCABKAMSNAoQbGFzdF9yZWNvcmRfdGltZRgFIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASFQoNZXhwaXJlZF9ieXRlcxgGIAEoA0ISChBfcGFydGl0aW9uX2luZGV4Qg8KDV9zdGFydF9vZmZzZXRCDQoLX2VuZF9vZmZzZXQiNAoOUmVzdG9yZVdhcm5pbmcSDwoHbWVzc2FnZRgBIAEoCRIRCglkYXRhX2xvc3MYAiABKAgivwMKDlJlc3RvcmVTdW1tYXJ5EhIKCnNvdXJjZV91cmwYASABKAkSLwoLYmFja3VwX3RpbWUYAiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEhEKCWVuY3J5cHRlZBgDIAEoCBITCgt0b3BpY19jb3VudBgEIAEoBRITCgtncm91cF9jb3VudBgFIAEoBRIVCg1jbGFtcGVkX2NvdW50GAYgASgFEhIKCnVzZXJfY291bnQYByABKAUSEQoJYWNsX2NvdW50GAggASgFEhMKC3F1b3RhX2NvdW50GAkgASgFEhsKE3NjaGVtYV9yZWNvcmRfY291bnQYCiABKAUSFwoPZGF0YV9sb3NzX2NvdW50GAsgASgFEjcKE29sZGVzdF9vZmZzZXRzX3RpbWUYDCABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEjcKE25ld2VzdF9vZmZzZXRzX3RpbWUYDSABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEjAKDHNjaGVtYXNfdGltZRgOIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXAiLQoUVGFrZU92ZXJTdG9yZVJlcXVlc3QSFQoNdmFsaWRhdGVfb25seRgBIAEoCCJCChVUYWtlT3ZlclN0b3JlUmVzcG9uc2USCwoDdXJsGAEgASgJEhwKFHJldGFpbmVkX3RvcGljX25hbWVzGAIgAygJIkcKFlJlc3VtZVJldGVudGlvblJlcXVlc3QSFQoNdmFsaWRhdGVfb25seRgBIAEoCBIWCg5kZWxldGVfZXhwaXJlZBgCIAEoCCJfChdSZXN1bWVSZXRlbnRpb25SZXNwb25zZRISCgp3YXNfcGF1c2VkGAEgASgIEjAKB2V4cGlyZWQYAiADKAsyHy5taWxlbmEuYWRtaW4udjEuRXhwaXJlZFJlY29yZHMiNQoORXhwaXJlZFJlY29yZHMSDQoFdG9waWMYASABKAkSFAoMb2Zmc2V0X2NvdW50GAIgASgDIkcKFlJlYnVpbGRNYW5pZmVzdFJlcXVlc3QSFgoEbmFtZRgBIAEoCUIIukgFcgPQPgESFQoNdmFsaWRhdGVfb25seRgCIAEoCCKUAQoXUmVidWlsZE1hbmlmZXN0UmVzcG9uc2USDgoGbmVlZGVkGAEgASgIEhkKDHN0YXJ0X29mZnNldBgCIAEoA0gAiAEBEhcKCmVuZF9vZmZzZXQYAyABKANIAYgBARIVCg1zZWdtZW50X2NvdW50GAQgASgFQg8KDV9zdGFydF9vZmZzZXRCDQoLX2VuZF9vZmZzZXQy1gQKDUJhY2t1cFNlcnZpY2USVwoJR2V0QmFja3VwEiEubWlsZW5hLmFkbWluLnYxLkdldEJhY2t1cFJlcXVlc3QaIi5taWxlbmEuYWRtaW4udjEuR2V0QmFja3VwUmVzcG9uc2UiA5ACARJbCgxDcmVhdGVCYWNrdXASJC5taWxlbmEuYWRtaW4udjEuQ3JlYXRlQmFja3VwUmVxdWVzdBolLm1pbGVuYS5hZG1pbi52MS5DcmVhdGVCYWNrdXBSZXNwb25zZRJjCg5SZXN0b3JlQ2x1c3RlchImLm1pbGVuYS5hZG1pbi52MS5SZXN0b3JlQ2x1c3RlclJlcXVlc3QaJy5taWxlbmEuYWRtaW4udjEuUmVzdG9yZUNsdXN0ZXJSZXNwb25zZTABEl4KDVRha2VPdmVyU3RvcmUSJS5taWxlbmEuYWRtaW4udjEuVGFrZU92ZXJTdG9yZVJlcXVlc3QaJi5taWxlbmEuYWRtaW4udjEuVGFrZU92ZXJTdG9yZVJlc3BvbnNlEmQKD1Jlc3VtZVJldGVudGlvbhInLm1pbGVuYS5hZG1pbi52MS5SZXN1bWVSZXRlbnRpb25SZXF1ZXN0GigubWlsZW5hLmFkbWluLnYxLlJlc3VtZVJldGVudGlvblJlc3BvbnNlEmQKD1JlYnVpbGRNYW5pZmVzdBInLm1pbGVuYS5hZG1pbi52MS5SZWJ1aWxkTWFuaWZlc3RSZXF1ZXN0GigubWlsZW5hLmFkbWluLnYxLlJlYnVpbGRNYW5pZmVzdFJlc3BvbnNlYgZwcm90bzM", [file_buf_validate_validate, file_google_protobuf_duration, file_google_protobuf_timestamp, file_milena_admin_v1_validation]);
+  fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvYmFja3VwLnByb3RvEg9taWxlbmEuYWRtaW4udjEi2gIKBkJhY2t1cBILCgN1cmwYASABKAkSKAoEdGltZRgCIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASKwoIaW50ZXJ2YWwYAyABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24SEQoJZW5jcnlwdGVkGAQgASgIEhAKCHByb2JsZW1zGAUgAygJEg8KB292ZXJkdWUYBiABKAgSLwoLb2xkZXN0X3RpbWUYByABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEiwKBnRvcGljcxgIIAMoCzIcLm1pbGVuYS5hZG1pbi52MS5Ub3BpY0JhY2t1cBI7Cg5kZWxldGVkX3RvcGljcxgJIAMoCzIjLm1pbGVuYS5hZG1pbi52MS5EZWxldGVkVG9waWNCYWNrdXASGgoSaGlkZGVuX3RvcGljX2NvdW50GAogASgFIpEBCgtUb3BpY0JhY2t1cBINCgV0b3BpYxgBIAEoCRIOCgZ0aWVyZWQYAiABKAgSEQoJY29tcGFjdGVkGAMgASgIEhoKEnVucHJvdGVjdGVkX3JlYXNvbhgEIAEoCRIeChFsb3N0X29mZnNldF9jb3VudBgFIAEoA0gAiAEBQhQKEl9sb3N0X29mZnNldF9jb3VudCJqChJEZWxldGVkVG9waWNCYWNrdXASDQoFdG9waWMYASABKAkSEAoIdG9waWNfaWQYAiABKAkSMwoPbGFzdF9wb2ludF90aW1lGAMgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcCIqChBHZXRCYWNrdXBSZXF1ZXN0EhYKDmluY2x1ZGVfdG9waWNzGAEgASgIIjwKEUdldEJhY2t1cFJlc3BvbnNlEicKBmJhY2t1cBgBIAEoCzIXLm1pbGVuYS5hZG1pbi52MS5CYWNrdXAiIwoTQ3JlYXRlQmFja3VwUmVxdWVzdBIMCgR3YWl0GAEgASgIIj8KFENyZWF0ZUJhY2t1cFJlc3BvbnNlEicKBmJhY2t1cBgBIAEoCzIXLm1pbGVuYS5hZG1pbi52MS5CYWNrdXAiogEKFVJlc3RvcmVDbHVzdGVyUmVxdWVzdBIVCg12YWxpZGF0ZV9vbmx5GAEgASgIEhEKCXRha2Vfb3ZlchgCIAEoCBIXCg9hbGxvd19kYXRhX2xvc3MYAyABKAgSGwoTdW5saW1pdGVkX3JldGVudGlvbhgEIAEoCBIpCgVhc19vZhgFIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXAi+gEKFlJlc3RvcmVDbHVzdGVyUmVzcG9uc2USNAoIcHJvZ3Jlc3MYASABKAsyIC5taWxlbmEuYWRtaW4udjEuUmVzdG9yZVByb2dyZXNzSAASOAoOcmVzdG9yZWRfdG9waWMYAiABKAsyHi5taWxlbmEuYWRtaW4udjEuUmVzdG9yZWRUb3BpY0gAEjIKB3dhcm5pbmcYAyABKAsyHy5taWxlbmEuYWRtaW4udjEuUmVzdG9yZVdhcm5pbmdIABIyCgdzdW1tYXJ5GAQgASgLMh8ubWlsZW5hLmFkbWluLnYxLlJlc3RvcmVTdW1tYXJ5SABCCAoGcmVwb3J0IsQBChNSZXN0b3JlVG9waWNSZXF1ZXN0EhYKBG5hbWUYASABKAlCCLpIBXIDyD4BEh0KCG5ld19uYW1lGAIgASgJQgu6SAjYAQFyA8g+ARIpCgVhc19vZhgDIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASFQoNdmFsaWRhdGVfb25seRgEIAEoCBIXCg9hbGxvd19kYXRhX2xvc3MYBSABKAgSGwoTdW5saW1pdGVkX3JldGVudGlvbhgGIAEoCCL4AQoUUmVzdG9yZVRvcGljUmVzcG9uc2USNAoIcHJvZ3Jlc3MYASABKAsyIC5taWxlbmEuYWRtaW4udjEuUmVzdG9yZVByb2dyZXNzSAASOAoOcmVzdG9yZWRfdG9waWMYAiABKAsyHi5taWxlbmEuYWRtaW4udjEuUmVzdG9yZWRUb3BpY0gAEjIKB3dhcm5pbmcYAyABKAsyHy5taWxlbmEuYWRtaW4udjEuUmVzdG9yZVdhcm5pbmdIABIyCgdzdW1tYXJ5GAQgASgLMh8ubWlsZW5hLmFkbWluLnYxLlJlc3RvcmVTdW1tYXJ5SABCCAoGcmVwb3J0IigKE1ZlcmlmeUJhY2t1cFJlcXVlc3QSEQoJY2hlY2tzdW1zGAEgASgIIvgBChRWZXJpZnlCYWNrdXBSZXNwb25zZRI0Cghwcm9ncmVzcxgBIAEoCzIgLm1pbGVuYS5hZG1pbi52MS5SZXN0b3JlUHJvZ3Jlc3NIABI4Cg5yZXN0b3JlZF90b3BpYxgCIAEoCzIeLm1pbGVuYS5hZG1pbi52MS5SZXN0b3JlZFRvcGljSAASMgoHd2FybmluZxgDIAEoCzIfLm1pbGVuYS5hZG1pbi52MS5SZXN0b3JlV2FybmluZ0gAEjIKB3N1bW1hcnkYBCABKAsyHy5taWxlbmEuYWRtaW4udjEuUmVzdG9yZVN1bW1hcnlIAEIICgZyZXBvcnQiMgoYUHVyZ2VEZWxldGVkVG9waWNSZXF1ZXN0EhYKBG5hbWUYASABKAlCCLpIBXIDyD4BIkYKGVB1cmdlRGVsZXRlZFRvcGljUmVzcG9uc2USEwoLdG9waWNfY291bnQYASABKAUSFAoMb2JqZWN0X2NvdW50GAIgASgDIkgKD1Jlc3RvcmVQcm9ncmVzcxIMCgRzdGVwGAEgASgJEhIKCmRvbmVfY291bnQYAiABKAUSEwoLdG90YWxfY291bnQYAyABKAUirQEKDVJlc3RvcmVkVG9waWMSDAoEbmFtZRgBIAEoCRIXCg9wYXJ0aXRpb25fY291bnQYAiABKAUSGgoScmVwbGljYXRpb25fZmFjdG9yGAMgASgFEg4KBnRpZXJlZBgEIAEoCBI2CgpwYXJ0aXRpb25zGAUgAygLMiIubWlsZW5hLmFkbWluLnYxLlJlc3RvcmVkUGFydGl0aW9uEhEKCWNvbXBhY3RlZBgGIAEoCCL6AQoRUmVzdG9yZWRQYXJ0aXRpb24SHAoPcGFydGl0aW9uX2luZGV4GAEgASgFSACIAQESGQoMc3RhcnRfb2Zmc2V0GAIgASgDSAGIAQESFwoKZW5kX29mZnNldBgDIAEoA0gCiAEBEhIKCnNpemVfYnl0ZXMYBCABKAMSNAoQbGFzdF9yZWNvcmRfdGltZRgFIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASFQoNZXhwaXJlZF9ieXRlcxgGIAEoA0ISChBfcGFydGl0aW9uX2luZGV4Qg8KDV9zdGFydF9vZmZzZXRCDQoLX2VuZF9vZmZzZXQiNAoOUmVzdG9yZVdhcm5pbmcSDwoHbWVzc2FnZRgBIAEoCRIRCglkYXRhX2xvc3MYAiABKAgigAQKDlJlc3RvcmVTdW1tYXJ5EhIKCnNvdXJjZV91cmwYASABKAkSLwoLYmFja3VwX3RpbWUYAiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEhEKCWVuY3J5cHRlZBgDIAEoCBITCgt0b3BpY19jb3VudBgEIAEoBRITCgtncm91cF9jb3VudBgFIAEoBRIVCg1jbGFtcGVkX2NvdW50GAYgASgFEhIKCnVzZXJfY291bnQYByABKAUSEQoJYWNsX2NvdW50GAggASgFEhMKC3F1b3RhX2NvdW50GAkgASgFEhsKE3NjaGVtYV9yZWNvcmRfY291bnQYCiABKAUSFwoPZGF0YV9sb3NzX2NvdW50GAsgASgFEjsKE29sZGVzdF9vZmZzZXRzX3RpbWUYDCABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wQgIYARI7ChNuZXdlc3Rfb2Zmc2V0c190aW1lGA0gASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcEICGAESMAoMc2NoZW1hc190aW1lGA4gASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBI3ChNyZWNvdmVyeV9wb2ludF90aW1lGA8gASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcCItChRUYWtlT3ZlclN0b3JlUmVxdWVzdBIVCg12YWxpZGF0ZV9vbmx5GAEgASgIIkIKFVRha2VPdmVyU3RvcmVSZXNwb25zZRILCgN1cmwYASABKAkSHAoUcmV0YWluZWRfdG9waWNfbmFtZXMYAiADKAkiRwoWUmVzdW1lUmV0ZW50aW9uUmVxdWVzdBIVCg12YWxpZGF0ZV9vbmx5GAEgASgIEhYKDmRlbGV0ZV9leHBpcmVkGAIgASgIIl8KF1Jlc3VtZVJldGVudGlvblJlc3BvbnNlEhIKCndhc19wYXVzZWQYASABKAgSMAoHZXhwaXJlZBgCIAMoCzIfLm1pbGVuYS5hZG1pbi52MS5FeHBpcmVkUmVjb3JkcyI1Cg5FeHBpcmVkUmVjb3JkcxINCgV0b3BpYxgBIAEoCRIUCgxvZmZzZXRfY291bnQYAiABKAMiRwoWUmVidWlsZE1hbmlmZXN0UmVxdWVzdBIWCgRuYW1lGAEgASgJQgi6SAVyA9A+ARIVCg12YWxpZGF0ZV9vbmx5GAIgASgIIpQBChdSZWJ1aWxkTWFuaWZlc3RSZXNwb25zZRIOCgZuZWVkZWQYASABKAgSGQoMc3RhcnRfb2Zmc2V0GAIgASgDSACIAQESFwoKZW5kX29mZnNldBgDIAEoA0gBiAEBEhUKDXNlZ21lbnRfY291bnQYBCABKAVCDwoNX3N0YXJ0X29mZnNldEINCgtfZW5kX29mZnNldDKABwoNQmFja3VwU2VydmljZRJXCglHZXRCYWNrdXASIS5taWxlbmEuYWRtaW4udjEuR2V0QmFja3VwUmVxdWVzdBoiLm1pbGVuYS5hZG1pbi52MS5HZXRCYWNrdXBSZXNwb25zZSIDkAIBElsKDENyZWF0ZUJhY2t1cBIkLm1pbGVuYS5hZG1pbi52MS5DcmVhdGVCYWNrdXBSZXF1ZXN0GiUubWlsZW5hLmFkbWluLnYxLkNyZWF0ZUJhY2t1cFJlc3BvbnNlEmMKDlJlc3RvcmVDbHVzdGVyEiYubWlsZW5hLmFkbWluLnYxLlJlc3RvcmVDbHVzdGVyUmVxdWVzdBonLm1pbGVuYS5hZG1pbi52MS5SZXN0b3JlQ2x1c3RlclJlc3BvbnNlMAESXQoMUmVzdG9yZVRvcGljEiQubWlsZW5hLmFkbWluLnYxLlJlc3RvcmVUb3BpY1JlcXVlc3QaJS5taWxlbmEuYWRtaW4udjEuUmVzdG9yZVRvcGljUmVzcG9uc2UwARJdCgxWZXJpZnlCYWNrdXASJC5taWxlbmEuYWRtaW4udjEuVmVyaWZ5QmFja3VwUmVxdWVzdBolLm1pbGVuYS5hZG1pbi52MS5WZXJpZnlCYWNrdXBSZXNwb25zZTABEmoKEVB1cmdlRGVsZXRlZFRvcGljEikubWlsZW5hLmFkbWluLnYxLlB1cmdlRGVsZXRlZFRvcGljUmVxdWVzdBoqLm1pbGVuYS5hZG1pbi52MS5QdXJnZURlbGV0ZWRUb3BpY1Jlc3BvbnNlEl4KDVRha2VPdmVyU3RvcmUSJS5taWxlbmEuYWRtaW4udjEuVGFrZU92ZXJTdG9yZVJlcXVlc3QaJi5taWxlbmEuYWRtaW4udjEuVGFrZU92ZXJTdG9yZVJlc3BvbnNlEmQKD1Jlc3VtZVJldGVudGlvbhInLm1pbGVuYS5hZG1pbi52MS5SZXN1bWVSZXRlbnRpb25SZXF1ZXN0GigubWlsZW5hLmFkbWluLnYxLlJlc3VtZVJldGVudGlvblJlc3BvbnNlEmQKD1JlYnVpbGRNYW5pZmVzdBInLm1pbGVuYS5hZG1pbi52MS5SZWJ1aWxkTWFuaWZlc3RSZXF1ZXN0GigubWlsZW5hLmFkbWluLnYxLlJlYnVpbGRNYW5pZmVzdFJlc3BvbnNlYgZwcm90bzM", [file_buf_validate_validate, file_google_protobuf_duration, file_google_protobuf_timestamp, file_milena_admin_v1_validation]);
 
 /**
  * State of the cluster's backup.
@@ -32,9 +32,8 @@ export type Backup = Message<"milena.admin.v1.Backup"> & {
   url: string;
 
   /**
-   * Time of the oldest part: the backup has the metadata, the group offsets and the schemas as of this time or later.
-   * It is normally up to `interval` ago, even if later changes are uploaded. Unset if it is unknown, because a part has
-   * no running broker, or its broker has not uploaded it since it started.
+   * Time of the newest recovery point; unset if there is none. The backup has the group offsets of this time, and all
+   * records that protected topics had then.
    *
    * @generated from field: google.protobuf.Timestamp time = 2;
    */
@@ -61,6 +60,43 @@ export type Backup = Message<"milena.admin.v1.Backup"> & {
    * @generated from field: repeated string problems = 5;
    */
   problems: string[];
+
+  /**
+   * True if `time` is more than three intervals, and more than a minute, ago.
+   *
+   * @generated from field: bool overdue = 6;
+   */
+  overdue: boolean;
+
+  /**
+   * Time of the oldest recovery point. Set only with `include_topics`.
+   *
+   * @generated from field: google.protobuf.Timestamp oldest_time = 7;
+   */
+  oldestTime?: Timestamp | undefined;
+
+  /**
+   * The topics that the caller may describe, sorted by name, without internal topics and the schemas topic. Set only
+   * with `include_topics`.
+   *
+   * @generated from field: repeated milena.admin.v1.TopicBackup topics = 8;
+   */
+  topics: TopicBackup[];
+
+  /**
+   * The deleted topics that RestoreTopic can bring back and that the caller may describe, sorted by name. Set only with
+   * `include_topics`.
+   *
+   * @generated from field: repeated milena.admin.v1.DeletedTopicBackup deleted_topics = 9;
+   */
+  deletedTopics: DeletedTopicBackup[];
+
+  /**
+   * Number of topics and deleted topics that are omitted because the caller may not describe them.
+   *
+   * @generated from field: int32 hidden_topic_count = 10;
+   */
+  hiddenTopicCount: number;
 };
 
 /**
@@ -71,11 +107,103 @@ export const BackupSchema: GenMessage<Backup> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_backup, 0);
 
 /**
+ * What the backup has of one topic.
+ *
+ * @generated from message milena.admin.v1.TopicBackup
+ */
+export type TopicBackup = Message<"milena.admin.v1.TopicBackup"> & {
+  /**
+   * Resource name of the topic, e.g. `topics/orders`.
+   *
+   * @generated from field: string topic = 1;
+   */
+  topic: string;
+
+  /**
+   * True if recovery points have the topic's records because it is tiered.
+   *
+   * @generated from field: bool tiered = 2;
+   */
+  tiered: boolean;
+
+  /**
+   * True if recovery points have the topic's records because it is compacted.
+   *
+   * @generated from field: bool compacted = 3;
+   */
+  compacted: boolean;
+
+  /**
+   * Why recovery points do not have the topic's records, in English; empty if the topic is protected.
+   *
+   * @generated from field: string unprotected_reason = 4;
+   */
+  unprotectedReason: string;
+
+  /**
+   * Number of offsets below the high watermarks that a restore would not bring back now. Transaction markers and records
+   * that compaction has removed count too. Unset if a partition has no leader that responds.
+   *
+   * @generated from field: optional int64 lost_offset_count = 5;
+   */
+  lostOffsetCount?: bigint | undefined;
+};
+
+/**
+ * Describes the message milena.admin.v1.TopicBackup.
+ * Use `create(TopicBackupSchema)` to create a new message.
+ */
+export const TopicBackupSchema: GenMessage<TopicBackup> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_backup, 1);
+
+/**
+ * A deleted topic whose records are still in the object store.
+ *
+ * @generated from message milena.admin.v1.DeletedTopicBackup
+ */
+export type DeletedTopicBackup = Message<"milena.admin.v1.DeletedTopicBackup"> & {
+  /**
+   * Resource name that the topic had, e.g. `topics/orders`.
+   *
+   * @generated from field: string topic = 1;
+   */
+  topic: string;
+
+  /**
+   * Id (UUID) that the topic had.
+   *
+   * @generated from field: string topic_id = 2;
+   */
+  topicId: string;
+
+  /**
+   * Time of the last recovery point that has the topic; unset if none has it.
+   *
+   * @generated from field: google.protobuf.Timestamp last_point_time = 3;
+   */
+  lastPointTime?: Timestamp | undefined;
+};
+
+/**
+ * Describes the message milena.admin.v1.DeletedTopicBackup.
+ * Use `create(DeletedTopicBackupSchema)` to create a new message.
+ */
+export const DeletedTopicBackupSchema: GenMessage<DeletedTopicBackup> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_backup, 2);
+
+/**
  * Request for the state of the backup.
  *
  * @generated from message milena.admin.v1.GetBackupRequest
  */
 export type GetBackupRequest = Message<"milena.admin.v1.GetBackupRequest"> & {
+  /**
+   * If true, also returns the oldest recovery point, the topics and the deleted topics. The gateway then queries the
+   * leaders of all partitions.
+   *
+   * @generated from field: bool include_topics = 1;
+   */
+  includeTopics: boolean;
 };
 
 /**
@@ -83,7 +211,7 @@ export type GetBackupRequest = Message<"milena.admin.v1.GetBackupRequest"> & {
  * Use `create(GetBackupRequestSchema)` to create a new message.
  */
 export const GetBackupRequestSchema: GenMessage<GetBackupRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 1);
+  messageDesc(file_milena_admin_v1_backup, 3);
 
 /**
  * The state of the backup.
@@ -104,7 +232,7 @@ export type GetBackupResponse = Message<"milena.admin.v1.GetBackupResponse"> & {
  * Use `create(GetBackupResponseSchema)` to create a new message.
  */
 export const GetBackupResponseSchema: GenMessage<GetBackupResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 2);
+  messageDesc(file_milena_admin_v1_backup, 4);
 
 /**
  * Request to back up now.
@@ -112,6 +240,13 @@ export const GetBackupResponseSchema: GenMessage<GetBackupResponse> = /*@__PURE_
  * @generated from message milena.admin.v1.CreateBackupRequest
  */
 export type CreateBackupRequest = Message<"milena.admin.v1.CreateBackupRequest"> & {
+  /**
+   * If true, returns when the recovery point is complete. Fails if the point does, or after 5 minutes with
+   * REQUEST_TIMED_OUT, after which the point continues.
+   *
+   * @generated from field: bool wait = 1;
+   */
+  wait: boolean;
 };
 
 /**
@@ -119,7 +254,7 @@ export type CreateBackupRequest = Message<"milena.admin.v1.CreateBackupRequest">
  * Use `create(CreateBackupRequestSchema)` to create a new message.
  */
 export const CreateBackupRequestSchema: GenMessage<CreateBackupRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 3);
+  messageDesc(file_milena_admin_v1_backup, 5);
 
 /**
  * Confirms the backup.
@@ -140,7 +275,7 @@ export type CreateBackupResponse = Message<"milena.admin.v1.CreateBackupResponse
  * Use `create(CreateBackupResponseSchema)` to create a new message.
  */
 export const CreateBackupResponseSchema: GenMessage<CreateBackupResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 4);
+  messageDesc(file_milena_admin_v1_backup, 6);
 
 /**
  * Request to restore a backup.
@@ -177,6 +312,14 @@ export type RestoreClusterRequest = Message<"milena.admin.v1.RestoreClusterReque
    * @generated from field: bool unlimited_retention = 4;
    */
   unlimitedRetention: boolean;
+
+  /**
+   * If set, restores exactly the newest recovery point up to and including this time. Otherwise, restores the newest
+   * point, and also the metadata, the schemas and the records of tiered topics that were uploaded after it.
+   *
+   * @generated from field: google.protobuf.Timestamp as_of = 5;
+   */
+  asOf?: Timestamp | undefined;
 };
 
 /**
@@ -184,7 +327,7 @@ export type RestoreClusterRequest = Message<"milena.admin.v1.RestoreClusterReque
  * Use `create(RestoreClusterRequestSchema)` to create a new message.
  */
 export const RestoreClusterRequestSchema: GenMessage<RestoreClusterRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 5);
+  messageDesc(file_milena_admin_v1_backup, 7);
 
 /**
  * One message of the RestoreCluster stream.
@@ -237,7 +380,242 @@ export type RestoreClusterResponse = Message<"milena.admin.v1.RestoreClusterResp
  * Use `create(RestoreClusterResponseSchema)` to create a new message.
  */
 export const RestoreClusterResponseSchema: GenMessage<RestoreClusterResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 6);
+  messageDesc(file_milena_admin_v1_backup, 8);
+
+/**
+ * Request to restore one topic.
+ *
+ * @generated from message milena.admin.v1.RestoreTopicRequest
+ */
+export type RestoreTopicRequest = Message<"milena.admin.v1.RestoreTopicRequest"> & {
+  /**
+   * Resource name of the topic in the backup, e.g. `topics/orders`. Without `as_of`, that is the most recently deleted
+   * topic with this name or, if there is none, the topic that exists.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * Resource name that the restored topic gets; empty for `name`. Only under its own name, groups without members also
+   * get the offsets of the recovery point.
+   *
+   * @generated from field: string new_name = 2;
+   */
+  newName: string;
+
+  /**
+   * If set, restores the topic as the newest recovery point up to and including this time has it. Otherwise, restores
+   * all uploaded records.
+   *
+   * @generated from field: google.protobuf.Timestamp as_of = 3;
+   */
+  asOf?: Timestamp | undefined;
+
+  /**
+   * If true, changes nothing, and reports what a restore would do.
+   *
+   * @generated from field: bool validate_only = 4;
+   */
+  validateOnly: boolean;
+
+  /**
+   * If true, restores what is intact although objects are missing or corrupt.
+   *
+   * @generated from field: bool allow_data_loss = 5;
+   */
+  allowDataLoss: boolean;
+
+  /**
+   * If true, a tiered topic gets `retention.ms=-1` and `retention.bytes=-1`, so that no restored record expires.
+   *
+   * @generated from field: bool unlimited_retention = 6;
+   */
+  unlimitedRetention: boolean;
+};
+
+/**
+ * Describes the message milena.admin.v1.RestoreTopicRequest.
+ * Use `create(RestoreTopicRequestSchema)` to create a new message.
+ */
+export const RestoreTopicRequestSchema: GenMessage<RestoreTopicRequest> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_backup, 9);
+
+/**
+ * One message of the RestoreTopic stream.
+ *
+ * @generated from message milena.admin.v1.RestoreTopicResponse
+ */
+export type RestoreTopicResponse = Message<"milena.admin.v1.RestoreTopicResponse"> & {
+  /**
+   * What the message reports.
+   *
+   * @generated from oneof milena.admin.v1.RestoreTopicResponse.report
+   */
+  report: {
+    /**
+     * The step that the restore has reached.
+     *
+     * @generated from field: milena.admin.v1.RestoreProgress progress = 1;
+     */
+    value: RestoreProgress;
+    case: "progress";
+  } | {
+    /**
+     * The topic that was restored.
+     *
+     * @generated from field: milena.admin.v1.RestoredTopic restored_topic = 2;
+     */
+    value: RestoredTopic;
+    case: "restoredTopic";
+  } | {
+    /**
+     * Something that is not restored as it was.
+     *
+     * @generated from field: milena.admin.v1.RestoreWarning warning = 3;
+     */
+    value: RestoreWarning;
+    case: "warning";
+  } | {
+    /**
+     * The totals. This is the last message of a restore that succeeds.
+     *
+     * @generated from field: milena.admin.v1.RestoreSummary summary = 4;
+     */
+    value: RestoreSummary;
+    case: "summary";
+  } | { case: undefined; value?: undefined };
+};
+
+/**
+ * Describes the message milena.admin.v1.RestoreTopicResponse.
+ * Use `create(RestoreTopicResponseSchema)` to create a new message.
+ */
+export const RestoreTopicResponseSchema: GenMessage<RestoreTopicResponse> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_backup, 10);
+
+/**
+ * Request to verify the backup.
+ *
+ * @generated from message milena.admin.v1.VerifyBackupRequest
+ */
+export type VerifyBackupRequest = Message<"milena.admin.v1.VerifyBackupRequest"> & {
+  /**
+   * If true, also downloads all records of the backup, and checks their checksums.
+   *
+   * @generated from field: bool checksums = 1;
+   */
+  checksums: boolean;
+};
+
+/**
+ * Describes the message milena.admin.v1.VerifyBackupRequest.
+ * Use `create(VerifyBackupRequestSchema)` to create a new message.
+ */
+export const VerifyBackupRequestSchema: GenMessage<VerifyBackupRequest> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_backup, 11);
+
+/**
+ * One message of the VerifyBackup stream.
+ *
+ * @generated from message milena.admin.v1.VerifyBackupResponse
+ */
+export type VerifyBackupResponse = Message<"milena.admin.v1.VerifyBackupResponse"> & {
+  /**
+   * What the message reports.
+   *
+   * @generated from oneof milena.admin.v1.VerifyBackupResponse.report
+   */
+  report: {
+    /**
+     * The step that the verification has reached.
+     *
+     * @generated from field: milena.admin.v1.RestoreProgress progress = 1;
+     */
+    value: RestoreProgress;
+    case: "progress";
+  } | {
+    /**
+     * A topic as a restore would create it.
+     *
+     * @generated from field: milena.admin.v1.RestoredTopic restored_topic = 2;
+     */
+    value: RestoredTopic;
+    case: "restoredTopic";
+  } | {
+    /**
+     * Something that would not be restored as it was.
+     *
+     * @generated from field: milena.admin.v1.RestoreWarning warning = 3;
+     */
+    value: RestoreWarning;
+    case: "warning";
+  } | {
+    /**
+     * The totals. If `data_loss_count` is not 0, the stream then fails.
+     *
+     * @generated from field: milena.admin.v1.RestoreSummary summary = 4;
+     */
+    value: RestoreSummary;
+    case: "summary";
+  } | { case: undefined; value?: undefined };
+};
+
+/**
+ * Describes the message milena.admin.v1.VerifyBackupResponse.
+ * Use `create(VerifyBackupResponseSchema)` to create a new message.
+ */
+export const VerifyBackupResponseSchema: GenMessage<VerifyBackupResponse> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_backup, 12);
+
+/**
+ * Request to purge deleted topics.
+ *
+ * @generated from message milena.admin.v1.PurgeDeletedTopicRequest
+ */
+export type PurgeDeletedTopicRequest = Message<"milena.admin.v1.PurgeDeletedTopicRequest"> & {
+  /**
+   * Resource name that the topics had, e.g. `topics/orders`. A topic that exists under this name is not affected.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+};
+
+/**
+ * Describes the message milena.admin.v1.PurgeDeletedTopicRequest.
+ * Use `create(PurgeDeletedTopicRequestSchema)` to create a new message.
+ */
+export const PurgeDeletedTopicRequestSchema: GenMessage<PurgeDeletedTopicRequest> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_backup, 13);
+
+/**
+ * What PurgeDeletedTopic has deleted.
+ *
+ * @generated from message milena.admin.v1.PurgeDeletedTopicResponse
+ */
+export type PurgeDeletedTopicResponse = Message<"milena.admin.v1.PurgeDeletedTopicResponse"> & {
+  /**
+   * Number of deleted topics that had the name.
+   *
+   * @generated from field: int32 topic_count = 1;
+   */
+  topicCount: number;
+
+  /**
+   * Number of objects that were deleted.
+   *
+   * @generated from field: int64 object_count = 2;
+   */
+  objectCount: bigint;
+};
+
+/**
+ * Describes the message milena.admin.v1.PurgeDeletedTopicResponse.
+ * Use `create(PurgeDeletedTopicResponseSchema)` to create a new message.
+ */
+export const PurgeDeletedTopicResponseSchema: GenMessage<PurgeDeletedTopicResponse> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_backup, 14);
 
 /**
  * Progress of a restore. It is sent when a step begins, and then at most once per second.
@@ -272,7 +650,7 @@ export type RestoreProgress = Message<"milena.admin.v1.RestoreProgress"> & {
  * Use `create(RestoreProgressSchema)` to create a new message.
  */
 export const RestoreProgressSchema: GenMessage<RestoreProgress> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 7);
+  messageDesc(file_milena_admin_v1_backup, 15);
 
 /**
  * A topic as a restore creates it.
@@ -302,18 +680,25 @@ export type RestoredTopic = Message<"milena.admin.v1.RestoredTopic"> & {
   replicationFactor: number;
 
   /**
-   * True if the topic is tiered. Any other topic is restored without records.
+   * True if the topic is tiered. A topic that is neither `tiered` nor `compacted` is restored without records.
    *
    * @generated from field: bool tiered = 4;
    */
   tiered: boolean;
 
   /**
-   * The partitions that have a remote log, in index order. The others are empty, and begin at offset 0.
+   * The partitions that have a backup, in index order. The others are empty, and begin at offset 0.
    *
    * @generated from field: repeated milena.admin.v1.RestoredPartition partitions = 5;
    */
   partitions: RestoredPartition[];
+
+  /**
+   * True if the topic is restored from the backup of a compacted topic.
+   *
+   * @generated from field: bool compacted = 6;
+   */
+  compacted: boolean;
 };
 
 /**
@@ -321,7 +706,7 @@ export type RestoredTopic = Message<"milena.admin.v1.RestoredTopic"> & {
  * Use `create(RestoredTopicSchema)` to create a new message.
  */
 export const RestoredTopicSchema: GenMessage<RestoredTopic> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 8);
+  messageDesc(file_milena_admin_v1_backup, 16);
 
 /**
  * The records with which a partition is restored.
@@ -377,7 +762,7 @@ export type RestoredPartition = Message<"milena.admin.v1.RestoredPartition"> & {
  * Use `create(RestoredPartitionSchema)` to create a new message.
  */
 export const RestoredPartitionSchema: GenMessage<RestoredPartition> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 9);
+  messageDesc(file_milena_admin_v1_backup, 17);
 
 /**
  * Something that a restore does not bring back as it was.
@@ -405,7 +790,7 @@ export type RestoreWarning = Message<"milena.admin.v1.RestoreWarning"> & {
  * Use `create(RestoreWarningSchema)` to create a new message.
  */
 export const RestoreWarningSchema: GenMessage<RestoreWarning> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 10);
+  messageDesc(file_milena_admin_v1_backup, 18);
 
 /**
  * The totals of a restore or of its dry run. What an earlier attempt has restored is counted only in `topic_count`.
@@ -421,7 +806,7 @@ export type RestoreSummary = Message<"milena.admin.v1.RestoreSummary"> & {
   sourceUrl: string;
 
   /**
-   * When the metadata of the backup was uploaded. The group offsets and the schemas have their own times, and can be older.
+   * When the metadata of the backup was uploaded.
    *
    * @generated from field: google.protobuf.Timestamp backup_time = 2;
    */
@@ -491,17 +876,18 @@ export type RestoreSummary = Message<"milena.admin.v1.RestoreSummary"> & {
   dataLossCount: number;
 
   /**
-   * Time of the oldest upload from which group offsets are read; unset if there are none. Each partition of
-   * `__consumer_offsets` is uploaded separately, and only after a change, so an idle group has an old upload.
+   * Never set. All group offsets are those of `recovery_point_time`.
    *
-   * @generated from field: google.protobuf.Timestamp oldest_offsets_time = 12;
+   * @generated from field: google.protobuf.Timestamp oldest_offsets_time = 12 [deprecated = true];
+   * @deprecated
    */
   oldestOffsetsTime?: Timestamp | undefined;
 
   /**
-   * Time of the newest upload from which group offsets are read; unset if there are none.
+   * Never set. All group offsets are those of `recovery_point_time`.
    *
-   * @generated from field: google.protobuf.Timestamp newest_offsets_time = 13;
+   * @generated from field: google.protobuf.Timestamp newest_offsets_time = 13 [deprecated = true];
+   * @deprecated
    */
   newestOffsetsTime?: Timestamp | undefined;
 
@@ -511,6 +897,14 @@ export type RestoreSummary = Message<"milena.admin.v1.RestoreSummary"> & {
    * @generated from field: google.protobuf.Timestamp schemas_time = 14;
    */
   schemasTime?: Timestamp | undefined;
+
+  /**
+   * Time of the recovery point; unset if the backup has none. The group offsets are those of this time, and every
+   * protected topic has at least the records that it had then.
+   *
+   * @generated from field: google.protobuf.Timestamp recovery_point_time = 15;
+   */
+  recoveryPointTime?: Timestamp | undefined;
 };
 
 /**
@@ -518,7 +912,7 @@ export type RestoreSummary = Message<"milena.admin.v1.RestoreSummary"> & {
  * Use `create(RestoreSummarySchema)` to create a new message.
  */
 export const RestoreSummarySchema: GenMessage<RestoreSummary> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 11);
+  messageDesc(file_milena_admin_v1_backup, 19);
 
 /**
  * Request to take the object store over.
@@ -539,7 +933,7 @@ export type TakeOverStoreRequest = Message<"milena.admin.v1.TakeOverStoreRequest
  * Use `create(TakeOverStoreRequestSchema)` to create a new message.
  */
 export const TakeOverStoreRequestSchema: GenMessage<TakeOverStoreRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 12);
+  messageDesc(file_milena_admin_v1_backup, 20);
 
 /**
  * Confirms a take-over or its dry run.
@@ -567,7 +961,7 @@ export type TakeOverStoreResponse = Message<"milena.admin.v1.TakeOverStoreRespon
  * Use `create(TakeOverStoreResponseSchema)` to create a new message.
  */
 export const TakeOverStoreResponseSchema: GenMessage<TakeOverStoreResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 13);
+  messageDesc(file_milena_admin_v1_backup, 21);
 
 /**
  * Request to resume retention.
@@ -595,7 +989,7 @@ export type ResumeRetentionRequest = Message<"milena.admin.v1.ResumeRetentionReq
  * Use `create(ResumeRetentionRequestSchema)` to create a new message.
  */
 export const ResumeRetentionRequestSchema: GenMessage<ResumeRetentionRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 14);
+  messageDesc(file_milena_admin_v1_backup, 22);
 
 /**
  * What resumed retention deletes.
@@ -623,7 +1017,7 @@ export type ResumeRetentionResponse = Message<"milena.admin.v1.ResumeRetentionRe
  * Use `create(ResumeRetentionResponseSchema)` to create a new message.
  */
 export const ResumeRetentionResponseSchema: GenMessage<ResumeRetentionResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 15);
+  messageDesc(file_milena_admin_v1_backup, 23);
 
 /**
  * The records of one topic that exceed its `retention.ms` or `retention.bytes`.
@@ -651,7 +1045,7 @@ export type ExpiredRecords = Message<"milena.admin.v1.ExpiredRecords"> & {
  * Use `create(ExpiredRecordsSchema)` to create a new message.
  */
 export const ExpiredRecordsSchema: GenMessage<ExpiredRecords> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 16);
+  messageDesc(file_milena_admin_v1_backup, 24);
 
 /**
  * Request to rebuild the manifest of a partition.
@@ -679,7 +1073,7 @@ export type RebuildManifestRequest = Message<"milena.admin.v1.RebuildManifestReq
  * Use `create(RebuildManifestRequestSchema)` to create a new message.
  */
 export const RebuildManifestRequestSchema: GenMessage<RebuildManifestRequest> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 17);
+  messageDesc(file_milena_admin_v1_backup, 25);
 
 /**
  * The remote log of a partition after the rebuild of its manifest.
@@ -721,7 +1115,7 @@ export type RebuildManifestResponse = Message<"milena.admin.v1.RebuildManifestRe
  * Use `create(RebuildManifestResponseSchema)` to create a new message.
  */
 export const RebuildManifestResponseSchema: GenMessage<RebuildManifestResponse> = /*@__PURE__*/
-  messageDesc(file_milena_admin_v1_backup, 18);
+  messageDesc(file_milena_admin_v1_backup, 26);
 
 /**
  * Backs up a cluster with tiered storage to its object store, restores such a backup, and repairs the store. Every
@@ -731,7 +1125,8 @@ export const RebuildManifestResponseSchema: GenMessage<RebuildManifestResponse> 
  */
 export const BackupService: GenService<{
   /**
-   * Returns how recent the backup of the metadata, the group offsets and the schemas is.
+   * Returns the newest recovery point and, on request, what a restore would lose of each topic. A broker or an object
+   * store that does not respond is reported in `problems`.
    *
    * @generated from rpc milena.admin.v1.BackupService.GetBackup
    */
@@ -741,8 +1136,8 @@ export const BackupService: GenService<{
     output: typeof GetBackupResponseSchema;
   },
   /**
-   * Makes every broker upload its part of the backup now. Fails unless all parts are uploaded. It uploads no records:
-   * brokers upload those when a segment is closed.
+   * Begins a recovery point now. Without `wait`, it returns when the metadata, the group offsets and the schemas are
+   * uploaded, and fails unless they all are.
    *
    * @generated from rpc milena.admin.v1.BackupService.CreateBackup
    */
@@ -762,6 +1157,41 @@ export const BackupService: GenService<{
     methodKind: "server_streaming";
     input: typeof RestoreClusterRequestSchema;
     output: typeof RestoreClusterResponseSchema;
+  },
+  /**
+   * Restores one topic from this cluster's own backup as a topic with a new id, and streams a report. Fails if a topic
+   * has the new name. A broker does the work, and continues if the stream ends. Requires the permissions of
+   * RestoreCluster, and READ on the topic.
+   *
+   * @generated from rpc milena.admin.v1.BackupService.RestoreTopic
+   */
+  restoreTopic: {
+    methodKind: "server_streaming";
+    input: typeof RestoreTopicRequestSchema;
+    output: typeof RestoreTopicResponseSchema;
+  },
+  /**
+   * Checks that this cluster's newest recovery point can be restored, and streams the report of that restore. It changes
+   * nothing. Fails with CORRUPT_MESSAGE if an object is missing or corrupt. Requires ALTER on the cluster.
+   *
+   * @generated from rpc milena.admin.v1.BackupService.VerifyBackup
+   */
+  verifyBackup: {
+    methodKind: "server_streaming";
+    input: typeof VerifyBackupRequestSchema;
+    output: typeof VerifyBackupResponseSchema;
+  },
+  /**
+   * Deletes the records of all deleted topics with a name from the object store at once. This cannot be undone. Fails
+   * with UNKNOWN_TOPIC_OR_PARTITION if the backup has no such topic. Requires the permissions of RestoreCluster, and
+   * DELETE on the topic.
+   *
+   * @generated from rpc milena.admin.v1.BackupService.PurgeDeletedTopic
+   */
+  purgeDeletedTopic: {
+    methodKind: "unary";
+    input: typeof PurgeDeletedTopicRequestSchema;
+    output: typeof PurgeDeletedTopicResponseSchema;
   },
   /**
    * Lets a cluster in the state `STATE_DIVERGED` write to its object store again, for example after the restore of a cold

@@ -360,7 +360,8 @@ export type GetTieredStorageResponse = Message<"milena.admin.v1.GetTieredStorage
   remoteBytes: bigint;
 
   /**
-   * Number of deleted topics whose objects may still be in the object store.
+   * Number of deleted topics whose objects may still be in the object store, including those that the backup retains
+   * for `remote.log.backup.retention.ms`.
    *
    * @generated from field: int32 deleted_topic_count = 5;
    */
