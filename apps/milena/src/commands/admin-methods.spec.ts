@@ -11,7 +11,9 @@ const METHODS: Readonly<Record<string, readonly string[]>> = {
   'acl remove': ['AclService/DeleteAcl'],
   'acl why': ['UserService/ExplainAccess'],
   'backup create': ['BackupService/CreateBackup'],
+  'backup purge': ['BackupService/PurgeDeletedTopic'],
   'backup status': ['BackupService/GetBackup'],
+  'backup verify': ['BackupService/VerifyBackup'],
   'broker decommission': [
     'BrokerService/DecommissionBroker',
     'BrokerService/RecommissionBroker',
@@ -114,6 +116,7 @@ const METHODS: Readonly<Record<string, readonly string[]>> = {
   'topic list': ['TopicService/ListTopics'],
   'topic reassign': ['TopicService/ReassignPartitions', 'TopicService/CancelReassignments'],
   'topic reassignments': ['TopicService/ListReassignments'],
+  'topic restore': ['BackupService/RestoreTopic'],
   'topic search': ['RecordService/SearchRecords'],
   'topic set-replication-factor': ['TopicService/SetReplicationFactor'],
   'topic sizes': ['TopicService/ListTopics'],

@@ -1,52 +1,164 @@
-import { timestampMs, type Timestamp } from '@bufbuild/protobuf/wkt';
-import { CommandFailure, dataText, printable, tableText, type Column, type GatewayOptions } from '@milena/cli-runtime';
-import { messageJson, withGateway } from '@milena/cli-runtime/gateway';
+import { timestampFromMs } from '@bufbuild/protobuf/wkt';
+import type { Client } from '@connectrpc/connect';
+import { CommandFailure, dataText, printable, type GatewayOptions } from '@milena/cli-runtime';
+import { kafkaErrorOf, messageJson, withGateway } from '@milena/cli-runtime/gateway';
 import {
   BackupService,
   RestoredTopicSchema,
   RestoreSummarySchema,
   RestoreWarningSchema,
-  type RestoredPartition,
+  type RestoreClusterResponse,
   type RestoredTopic,
   type RestoreProgress,
   type RestoreSummary,
   type RestoreWarning,
 } from '@milena/proto/admin/backup';
 import { printWarnings } from '../print-warnings';
-import { sizeCell } from '../size-cell';
 import { timeCell } from '../time-cell';
+import { partitionTable, topicTable } from './restore-tables';
 
-export interface RestoreOptions extends GatewayOptions {
-  readonly dryRun?: boolean;
-  readonly takeOver?: boolean;
-  readonly allowDataLoss?: boolean;
-  readonly unlimitedRetention?: boolean;
-  readonly partitions?: boolean;
+interface ReportOptions extends GatewayOptions {
+  readonly dryRun: boolean;
+  readonly partitions: boolean;
+}
+
+interface CommonOptions extends ReportOptions {
+  /** In milliseconds since the Unix epoch. */
+  readonly asOf?: number;
+  readonly allowDataLoss: boolean;
+  readonly unlimitedRetention: boolean;
+}
+
+export interface RestoreOptions extends CommonOptions {
+  readonly takeOver: boolean;
+}
+
+export interface RestoreTopicOptions extends CommonOptions {
+  readonly as?: string;
+}
+
+export interface VerifyOptions extends GatewayOptions {
+  readonly checksums: boolean;
 }
 
 /** The exit code of a dry run that has found missing or corrupt objects, as that of `milena topic verify`. */
 const DATA_LOSS_EXIT_CODE = 4;
 
-/** `milena restore`. It prints the progress to stderr, and the warnings last, where they are seen. */
-export async function restore(options: RestoreOptions): Promise<void> {
-  const { dryRun = false, takeOver = false, allowDataLoss = false, unlimitedRetention = false, output } = options;
-  const request = { validateOnly: dryRun, takeOver, allowDataLoss, unlimitedRetention };
+/** `milena restore`. */
+export function restoreCluster(options: RestoreOptions): Promise<void> {
+  return printReport(options, {
+    start: (client) => client.restoreCluster({ ...commonFields(options), takeOver: options.takeOver }),
+    summaryLines: (summary) => [
+      `${outcomeText(options)} the backup from ${printable(summary.sourceUrl)}.`,
+      pointLine(summary),
+      `Metadata as of ${timeCell(summary.backupTime)}.`,
+      ...(summary.schemasTime
+        ? [`Schemas as of ${timeCell(summary.schemasTime)} (uploaded only after a change).`]
+        : []),
+      `Topics: ${summary.topicCount}. ${groupsText(summary)}`,
+      `New in this cluster: ${summary.schemaRecordCount} schema records, ${summary.userCount} users, ${summary.aclCount} ACLs, ${summary.quotaCount} quotas.`,
+      ...(options.dryRun
+        ? []
+        : ['Retention is paused. When you have checked the topics, run `milena cluster resume-retention`.']),
+    ],
+    advice: 'The restore is not complete. When the cause is fixed, run the same command again to resume it.',
+  });
+}
+
+/** `milena topic restore`. */
+export function restoreTopic(topic: string, options: RestoreTopicOptions): Promise<void> {
+  const { as } = options;
+  const names = { name: `topics/${topic}`, newName: as === undefined ? '' : `topics/${as}` };
+  return printReport(options, {
+    start: (client) => client.restoreTopic({ ...commonFields(options), ...names }),
+    summaryLines: (summary) => [
+      `${outcomeText(options)} topic ${printable(topic)}${as === undefined ? '' : ` as ${printable(as)}`}.`,
+      pointLine(summary),
+      groupsText(summary),
+    ],
+    advice: `Run the same command again when the cause is fixed. If this restore has created topic ${printable(as ?? topic)} and has failed, that topic is incomplete: delete it first.`,
+  });
+}
+
+/** `milena backup verify`. */
+export async function verifyBackup(options: VerifyOptions): Promise<void> {
+  const { checksums } = options;
+  const outcome = ({ dataLossCount }: RestoreSummary): string =>
+    dataLossCount > 0
+      ? `cannot be restored completely. Problems: ${dataLossCount}.`
+      : `can be restored. ${checksums ? 'All checksums are right' : 'Records were not read (see --checksums)'}.`;
+  try {
+    await printReport(
+      { ...options, dryRun: true, partitions: false },
+      {
+        start: (client) => client.verifyBackup({ checksums }),
+        summaryLines: (summary) => [
+          `The backup at ${printable(summary.sourceUrl)} ${outcome(summary)}`,
+          pointLine(summary),
+          `Topics: ${summary.topicCount}. Groups: ${summary.groupCount}.`,
+        ],
+      },
+    );
+  } catch (error) {
+    if (!(error instanceof CommandFailure) || kafkaErrorOf(error.cause) !== 'CORRUPT_MESSAGE') throw error;
+    process.stderr.write(`milena: ${printable(error.message)}\n`);
+    process.exitCode = DATA_LOSS_EXIT_CODE;
+  }
+}
+
+function commonFields({ dryRun, allowDataLoss, unlimitedRetention, asOf }: CommonOptions) {
+  const time = asOf !== undefined && { asOf: timestampFromMs(asOf) };
+  return { validateOnly: dryRun, allowDataLoss, unlimitedRetention, ...time };
+}
+
+const outcomeText = ({ dryRun }: ReportOptions): string =>
+  dryRun ? 'Dry run, nothing was changed. Would restore' : 'Restored';
+
+const pointLine = ({ recoveryPointTime }: RestoreSummary): string =>
+  `Recovery point: ${recoveryPointTime === undefined ? 'none' : timeCell(recoveryPointTime)}`;
+
+const groupsText = ({ groupCount, clampedCount }: RestoreSummary): string =>
+  `Groups: ${groupCount} (offsets moved into the restored records: ${clampedCount}).`;
+
+/** A restore or a verification. */
+interface Run {
+  readonly start: (client: Client<typeof BackupService>) => AsyncIterable<Pick<RestoreClusterResponse, 'report'>>;
+  /** The text below the table of topics. */
+  readonly summaryLines: (summary: RestoreSummary) => readonly string[];
+  /** What to do after a failure of a run that has begun, and is no dry run. */
+  readonly advice?: string;
+}
+
+/** Prints the progress to stderr, and the warnings last, where they are seen. */
+async function printReport(options: ReportOptions, { start, summaryLines, advice }: Run): Promise<void> {
+  const { dryRun, output } = options;
   const topics: RestoredTopic[] = [];
   const warnings: RestoreWarning[] = [];
+  const printResult = async (summary: RestoreSummary) => {
+    if (output === 'table') {
+      const table = options.partitions ? partitionTable(topics) : topicTable(topics);
+      return void process.stdout.write(`${table}\n${summaryLines(summary).join('\n')}\n`);
+    }
+    const data = {
+      ...messageJson(RestoreSummarySchema, summary),
+      topics: topics.map((topic) => messageJson(RestoredTopicSchema, topic)),
+      warnings: warnings.map((warning) => messageJson(RestoreWarningSchema, warning)),
+    };
+    process.stdout.write(await dataText(output, data));
+  };
   let hasBegun = false;
   try {
     await withGateway(options, async (gateway) => {
-      for await (const { report } of gateway.client(BackupService).restoreCluster(request)) {
+      for await (const { report } of start(gateway.client(BackupService))) {
         if (report.case === 'progress' && output === 'table') process.stderr.write(progressText(report.value));
         hasBegun ||= !dryRun;
         if (report.case === 'restoredTopic') topics.push(report.value);
         if (report.case === 'warning') warnings.push(report.value);
-        if (report.case === 'summary') await printResult({ summary: report.value, topics, warnings }, options);
+        if (report.case === 'summary') await printResult(report.value);
       }
     });
   } catch (error) {
-    if (!hasBegun || !(error instanceof CommandFailure)) throw error;
-    const advice = 'The restore is not complete. When the cause is fixed, run the same command again to resume it.';
+    if (!hasBegun || advice === undefined || !(error instanceof CommandFailure)) throw error;
     throw new CommandFailure(error.exitCode, `${error.message}\n${advice}`, { cause: error });
   } finally {
     printWarnings(warnings.map(({ message, dataLoss }) => (dataLoss ? `DATA LOSS: ${message}` : message)));
@@ -56,100 +168,4 @@ export async function restore(options: RestoreOptions): Promise<void> {
 
 function progressText({ step, doneCount, totalCount }: RestoreProgress): string {
   return `${printable(step)}${totalCount > 0 ? `: ${doneCount} of ${totalCount}` : ''}\n`;
-}
-
-interface RestoreResult {
-  readonly summary: RestoreSummary;
-  readonly topics: readonly RestoredTopic[];
-  readonly warnings: readonly RestoreWarning[];
-}
-
-async function printResult({ summary, topics, warnings }: RestoreResult, options: RestoreOptions): Promise<void> {
-  if (options.output !== 'table') {
-    const data = {
-      ...messageJson(RestoreSummarySchema, summary),
-      topics: topics.map((topic) => messageJson(RestoredTopicSchema, topic)),
-      warnings: warnings.map((warning) => messageJson(RestoreWarningSchema, warning)),
-    };
-    process.stdout.write(await dataText(options.output, data));
-    return;
-  }
-  process.stdout.write(options.partitions === true ? partitionTable(topics) : topicTable(topics));
-  const { sourceUrl, topicCount, groupCount, clampedCount, userCount, aclCount, quotaCount } = summary;
-  const lines = [
-    '',
-    `${options.dryRun === true ? 'Dry run, nothing was changed. Would restore' : 'Restored'} the backup from ${printable(sourceUrl)}.`,
-    ...uploadLines(summary),
-    `Topics: ${topicCount}. Groups: ${groupCount} (offsets moved into the restored records: ${clampedCount}).`,
-    `New in this cluster: ${summary.schemaRecordCount} schema records, ${userCount} users, ${aclCount} ACLs, ${quotaCount} quotas.`,
-    ...(options.dryRun === true
-      ? []
-      : ['Retention is paused. When you have checked the topics, run `milena cluster resume-retention`.']),
-  ];
-  process.stdout.write(`${lines.join('\n')}\n`);
-}
-
-function uploadLines({ backupTime, oldestOffsetsTime, newestOffsetsTime, schemasTime }: RestoreSummary): string[] {
-  const offsetsTimes = [...new Set([oldestOffsetsTime, newestOffsetsTime].map((time) => timeCell(time)))].join(' to ');
-  const note = '(uploaded only after a change)';
-  return [
-    `Metadata as of ${timeCell(backupTime)}.`,
-    ...(oldestOffsetsTime === undefined ? [] : [`Group offsets as of ${offsetsTimes} ${note}.`]),
-    ...(schemasTime === undefined ? [] : [`Schemas as of ${timeCell(schemasTime)} ${note}.`]),
-  ];
-}
-
-/** A topic, or one of its partitions. */
-interface Row {
-  readonly topic: RestoredTopic;
-  readonly partitions: readonly RestoredPartition[];
-}
-
-const sum = ({ partitions }: Row, valueOf: (partition: RestoredPartition) => bigint): bigint =>
-  partitions.reduce((total, partition) => total + valueOf(partition), 0n);
-
-const TOPIC: Column<Row> = { heading: 'TOPIC', cell: ({ topic }) => topic.name.slice('topics/'.length) };
-const RECORDS: readonly Column<Row>[] = [
-  { heading: 'SIZE', cell: (row) => sizeCell(sum(row, ({ sizeBytes }) => sizeBytes)) },
-  { heading: 'EXPIRED', cell: (row) => sizeCell(sum(row, ({ expiredBytes }) => expiredBytes) || undefined) },
-  { heading: 'LAST RECORD', cell: (row) => (row.topic.tiered ? timeCell(lastRecordTime(row)) : 'EMPTY: not tiered') },
-];
-
-function lastRecordTime({ partitions }: Row): Timestamp | undefined {
-  const times = partitions.flatMap((partition) => partition.lastRecordTime ?? []);
-  return times.sort((left, right) => timestampMs(left) - timestampMs(right)).at(-1);
-}
-
-function topicTable(topics: readonly RestoredTopic[]): string {
-  return tableText(
-    topics.map((topic) => ({ topic, partitions: topic.partitions })),
-    [
-      TOPIC,
-      { heading: 'PARTITIONS', cell: ({ topic }) => topic.partitionCount },
-      { heading: 'REPLICAS', cell: ({ topic }) => topic.replicationFactor },
-      {
-        heading: 'OFFSETS',
-        cell: (row) => String(sum(row, ({ startOffset = 0n, endOffset = 0n }) => endOffset - startOffset)),
-      },
-      ...RECORDS,
-    ],
-  );
-}
-
-function partitionTable(topics: readonly RestoredTopic[]): string {
-  const rows = topics.flatMap((topic) => {
-    const byIndex = new Map(topic.partitions.map((partition) => [partition.partitionIndex, [partition]]));
-    return Array.from({ length: topic.partitionCount }, (_, index) => ({
-      topic,
-      index,
-      partitions: byIndex.get(index) ?? [],
-    }));
-  });
-  return tableText(rows, [
-    TOPIC,
-    { heading: 'PARTITION', cell: ({ index }) => index },
-    { heading: 'START', cell: ({ partitions }) => String(partitions[0]?.startOffset ?? 0) },
-    { heading: 'END', cell: ({ partitions }) => String(partitions[0]?.endOffset ?? 0) },
-    ...RECORDS,
-  ]);
 }

@@ -14,6 +14,7 @@ import {
 import type { ClusterOptions } from '@milena/cli-runtime/kafka';
 import { Option } from 'commander';
 import { byteRate } from '../byte-rate';
+import { addTopicRestore } from '../backup/backup-definitions';
 import { addLimitOptions } from '../balancing/limit-options';
 import { addListOptions, type ListOptions } from '../list-options';
 import type { RebuildManifestOptions } from '../backup/store-repairs';
@@ -73,6 +74,7 @@ export function addTopic(program: MilenaCommand): void {
   addSetReplicationFactor(topic);
   addRecordCommands(topic);
   addVerification(topic);
+  addTopicRestore(topic);
 }
 
 function addPlacement(topic: MilenaCommand): void {
