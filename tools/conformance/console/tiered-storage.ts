@@ -54,7 +54,7 @@ async function operate(
   await check();
   await visit('/brokers/tiered-storage');
   await tableRow(page, [/1/, 'denied']).waitFor();
-  await page.getByText('Complete as of').waitFor();
+  await page.getByText('Newest recovery point').waitFor();
   proxy.fault = undefined;
   await tableRow(page, [/1/, 'available']).waitFor();
 }

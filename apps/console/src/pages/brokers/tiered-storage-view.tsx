@@ -47,7 +47,7 @@ export function TieredStorageView(): ReactNode {
                 'Tiered topics': formatCount(topicCount),
                 'In the store': formatBytes(remoteBytes),
                 'Upload lag': formatBytes(brokers.reduce((sum, { uploadLagBytes }) => sum + uploadLagBytes, 0n)),
-                'Deleted topics': formatCount(deletedTopicCount),
+                'Deleted topics with objects': formatCount(deletedTopicCount),
                 Unexplained: formatBytes(unexplainedBytes),
               }}
             />
