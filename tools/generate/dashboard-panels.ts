@@ -247,7 +247,7 @@ const tieredStorage: Dashboard = {
     ['Unexplained bytes', `sum(${select('milena_remote_unexplained_bytes')})`],
     ['Remote segments', `sum(${remote('remotelogmetadatacount', 'topic=""')})`],
     ['Segments to upload', `sum(${remote('remotecopylagsegments', 'topic=""')})`],
-    ['Age of the backup, in seconds', `time() - min(${select('milena_backup_last_success_timestamp_seconds')})`],
+    ['Unprotected topics', `max(${select('milena_backup_unprotected_topics')})`],
   ],
   graphs: [
     ['Upload lag, top 20', 'bytes', remoteByTopic('remotecopylagbytes')],
@@ -270,6 +270,11 @@ const tieredStorage: Dashboard = {
       Object.fromEntries(
         ['copy', 'fetch', 'delete'].map((work) => [work, `sum(${traffic(`remote${work}errors`, 'topic=""')})`]),
       ),
+    ],
+    [
+      'Age of the newest recovery point',
+      's',
+      { age: `time() - max(${select('milena_backup_recovery_point_timestamp_seconds')})` },
     ],
     ['Read caches', 'bytes', { '{{instance}} {{node_id}} {{cache}}': select('milena_remote_read_cache_bytes') }],
   ],

@@ -397,15 +397,15 @@ tests:
         eval_time: 30m
         exp_samples: *only-bad
 
-  - name: MilenaBackupOverdue
+  - name: MilenaRecoveryPointOverdue
     interval: 1m
     input_series:
-      - series: milena_backup_last_success_timestamp_seconds{job="milena-bad"}
-        values: 60x60
-      - series: milena_backup_last_success_timestamp_seconds{job="milena-good"}
-        values: 0+60x60
+      - series: milena_backup_recovery_point_overdue{job="milena-bad"}
+        values: 1x60
+      - series: milena_backup_recovery_point_overdue{job="milena-good"}
+        values: 0x27 1x3 0x28
     promql_expr_test:
-      - expr: group by (job) (ALERTS{alertname="MilenaBackupOverdue",alertstate="firing"})
+      - expr: group by (job) (ALERTS{alertname="MilenaRecoveryPointOverdue",alertstate="firing"})
         eval_time: 30m
         exp_samples: *only-bad
 

@@ -257,13 +257,13 @@ groups:
           summary: 'The object store has {{ $value | humanize1024 }}B that no manifest refers to, and that may be the only copy of records.'
           runbook_url: docs/operate/troubleshooting.md#the-object-store-has-unexplained-objects
 
-      - alert: MilenaBackupOverdue
-        expr: time() - milena_backup_last_success_timestamp_seconds > 1200
+      - alert: MilenaRecoveryPointOverdue
+        expr: max by (job) (milena_backup_recovery_point_overdue) == 1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'The part of the backup that {{ $labels.instance }} uploads is {{ $value | humanizeDuration }} old.'
-          runbook_url: docs/operate/troubleshooting.md#the-backup-is-overdue
+          summary: 'The backup has completed no recovery point for more than three intervals, so a restore would lose more work than planned.'
+          runbook_url: docs/operate/troubleshooting.md#the-recovery-point-is-overdue
 
       - alert: MilenaMirrorLinkFailing
         expr: max by (job, link) (milena_mirror_link_sync_age_seconds) > 120
