@@ -3,6 +3,7 @@ import { match } from 'node:assert';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { PartitionTiering } from '@milena/proto/admin/tiered_storage';
 import type { Json } from '../clients/admin-messages.ts';
 import type { CliOutputs } from '../clients/cli-outputs.ts';
@@ -19,6 +20,7 @@ const BACKUP_KEY = 'the key of the backups of this test cluster';
 const SETTINGS = [
   'admin.health.upload.delay.ms=2000',
   'remote.log.backup.interval.ms=1000',
+  'remote.log.backup.retention.ms=0',
   `remote.log.backup.encryption.key=${BACKUP_KEY}`,
 ];
 const TIERED = {
@@ -90,6 +92,16 @@ const readFirst = ({ cluster }: OperatedCluster, topic: string, seconds: number)
     timeoutMs: 2 * WITHIN_MS,
   });
 
+/** Writes records in a transaction that stays open until `undo`. */
+function openTransaction({ cluster }: OperatedCluster, topic: string, count: number) {
+  const settings = ['transactional.id=open', 'transaction.timeout.ms=300000'];
+  const options = { settings, flags: ['-m', '60'], anyExit: true, timeoutMs: 4 * WITHIN_MS };
+  let stdin: Writable;
+  const input = (stream: Writable) => (stdin = stream).write(`${'x'.repeat(9_999)}\n`.repeat(count));
+  const producer = produce(cluster.bootstrap, topic, input, options);
+  undo = async () => void (stdin.end(), await producer);
+}
+
 const brokenStore = (fault: S3Fault, reason: string, cause: RegExp): Row => ({
   code: UNAVAILABLE,
   variant: fault,
@@ -125,12 +137,7 @@ export const tieringRows: RowGroup = {
       code: 'UPLOADS_DELAYED',
       async produce(operated) {
         await operated.createTopic('pending', [[1]], TIERED);
-        const settings = ['transactional.id=open', 'transaction.timeout.ms=300000'];
-        const options = { settings, flags: ['-m', '60'], anyExit: true, timeoutMs: 4 * WITHIN_MS };
-        let stdin: Writable;
-        const input = (stream: Writable) => (stdin = stream).write(`${'x'.repeat(9_999)}\n`.repeat(RECORDS));
-        const producer = produce(operated.cluster.bootstrap, 'pending', input, options);
-        undo = async () => void (stdin.end(), await producer);
+        openTransaction(operated, 'pending', RECORDS);
       },
       async remedy(operated, finding) {
         const cause = /because an open transaction holds back their upload\./;
@@ -139,6 +146,26 @@ export const tieringRows: RowGroup = {
         await operated.follow(finding, /^transaction producers/, { values: { TOPIC: 'pending', PARTITION: 0 } });
         await undo();
         await untilShrunk(operated, 'pending');
+      },
+    },
+    {
+      code: 'RECOVERY_POINT_OVERDUE',
+      async produce(operated) {
+        await operated.createTopic('held', [[1]], TIERED);
+        openTransaction(operated, 'held', 20);
+        // A point is overdue after a minute at the earliest, and the row waits for its finding no longer than that.
+        await delay(30_000);
+      },
+      tolerated: ['UPLOADS_DELAYED'],
+      async remedy(operated, finding) {
+        const edit = (args: string[]) => [...args, '-o', 'json'];
+        const backup: CliOutputs['backup status'] = JSON.parse(
+          await operated.follow(finding, /^backup status/, { edit }),
+        );
+        expect(backup.overdue, 'the backup is not overdue');
+        match(backup.problems.join(), /held-0.*transaction/);
+        await undo();
+        await operated.follow(finding, /^backup create --wait/);
       },
     },
     {
