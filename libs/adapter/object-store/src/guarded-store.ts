@@ -87,11 +87,12 @@ export class GuardedStore implements ObjectStore {
     });
   }
 
-  copyFrom(source: ObjectStore, key: string, signal: AbortSignal): Promise<StoreResult<void>> {
-    return this.#run('copy to', key, signal, (call) => {
+  copyFrom(source: ObjectStore, key: string, signal: AbortSignal, newKey = key): Promise<StoreResult<void>> {
+    return this.#run('copy to', newKey, signal, (call) => {
       checkKey(key);
+      checkKey(newKey);
       check(source.url.split(':')[0] === this.url.split(':')[0], `${source.url} is a store of another kind`);
-      return this.backend.copyFrom(source.url, key, call);
+      return this.backend.copyFrom(source.url, { key, newKey }, call);
     });
   }
 

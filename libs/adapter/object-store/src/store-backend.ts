@@ -32,10 +32,16 @@ export interface StoreBackend {
   list(prefix: string, after: string | undefined, call: StoreCall): Promise<ObjectPage>;
   delete(keys: readonly string[], call: StoreCall): Promise<void>;
   /** `sourceUrl` has the scheme of this backend. */
-  copyFrom(sourceUrl: string, key: string, call: StoreCall): Promise<void>;
+  copyFrom(sourceUrl: string, keys: CopyKeys, call: StoreCall): Promise<void>;
 }
 
 /** The failure of a `get` whose object exceeds `bytesMax`. */
 export function tooLarge(bytesMax: number): StoreFailure {
   return new StoreFailure('rejected', `the object is larger than ${bytesMax} bytes`);
+}
+
+/** The key of an object in its store, and the key of its copy. */
+export interface CopyKeys {
+  readonly key: string;
+  readonly newKey: string;
 }

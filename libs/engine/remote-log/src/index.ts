@@ -34,5 +34,6 @@ export { corruptObject, isObjectLost, type RemoteError, type RemoteResult } from
 export type { ReaderSettings } from './reader/reader-options';
 export { RemoteLogReader } from './reader/remote-log-reader';
 export { putManifest, writeManifest } from './write/write-manifest';
-export { writeSegment, type UploadPacer } from './write/write-segment';
+export { copySegment } from './write/copy-segment';
+export { verifySegment, writeSegment, type UploadPacer } from './write/write-segment';
 export { readText, writeText } from './format/envelope';

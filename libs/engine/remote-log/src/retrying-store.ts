@@ -37,6 +37,6 @@ export function retryingStore(
     getRange: (key, range, signal) => retry(signal, () => store.getRange(key, range, signal)),
     list: (prefix, after, signal) => retry(signal, () => store.list(prefix, after, signal)),
     delete: (keys, signal) => store.delete(keys, signal),
-    copyFrom: (source, key, signal) => retry(signal, () => store.copyFrom(source, key, signal)),
+    copyFrom: (source, key, signal, newKey) => retry(signal, () => store.copyFrom(source, key, signal, newKey)),
   };
 }

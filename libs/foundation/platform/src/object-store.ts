@@ -65,8 +65,8 @@ export interface ObjectStore {
   list(prefix: string, after: string | undefined, signal: AbortSignal): Promise<StoreResult<ObjectPage>>;
   /** Deletes at most 1,000 objects, in any order. A missing object is not an error. After a failure, some may remain. */
   delete(keys: readonly string[], signal: AbortSignal): Promise<StoreResult<void>>;
-  /** Copies the object `key` of `source`, a store of the same service, to the same key here, without downloading it. */
-  copyFrom(source: ObjectStore, key: string, signal: AbortSignal): Promise<StoreResult<void>>;
+  /** Copies the object `key` of a store of the same service, without downloading it. `newKey` defaults to `key`. */
+  copyFrom(source: ObjectStore, key: string, signal: AbortSignal, newKey?: string): Promise<StoreResult<void>>;
 }
 
 /** The most keys in one page of `ObjectStore.list` and in one `ObjectStore.delete`, which is the limit of S3. */

@@ -3,7 +3,14 @@ import { link, mkdir, open, readdir, rename, stat, unlink, type FileHandle } fro
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ByteRange, ObjectPage } from '@milena/platform';
-import { StoreFailure, tooLarge, type ObjectContent, type StoreBackend, type StoreCall } from '../store-backend';
+import {
+  StoreFailure,
+  tooLarge,
+  type ObjectContent,
+  type StoreBackend,
+  type StoreCall,
+  type CopyKeys,
+} from '../store-backend';
 import { listFiles, removeEmptyDirectories, syncDirectories } from './directory-tree';
 import { FileQueue, hasCode, unlessMissing, type RunInQueue } from './file-queue';
 
@@ -119,9 +126,9 @@ export class DirectoryBackend implements StoreBackend {
     }
   }
 
-  copyFrom(sourceUrl: string, key: string, call: StoreCall): Promise<void> {
+  copyFrom(sourceUrl: string, { key, newKey }: CopyKeys, call: StoreCall): Promise<void> {
     return this.#withFile(join(fileURLToPath(sourceUrl), key), call, (run, file, sizeBytes) =>
-      this.put(key, { sizeBytes, pieces: piecesOf(run, file, sizeBytes) }, { ifAbsent: false }, call),
+      this.put(newKey, { sizeBytes, pieces: piecesOf(run, file, sizeBytes) }, { ifAbsent: false }, call),
     );
   }
 

@@ -3,7 +3,14 @@ import { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import type { GetObjectCommandOutput } from '@aws-sdk/client-s3';
 import { isObjectKey, OBJECT_KEYS_MAX, type ByteRange, type ObjectPage } from '@milena/platform';
-import { StoreFailure, tooLarge, type ObjectContent, type StoreBackend, type StoreCall } from '../store-backend';
+import {
+  StoreFailure,
+  tooLarge,
+  type ObjectContent,
+  type StoreBackend,
+  type StoreCall,
+  type CopyKeys,
+} from '../store-backend';
 import { S3Connection, type S3Settings } from './s3-connection';
 import { httpStatusOf, keyFailure } from './s3-failure';
 import { parseS3Url, type S3Location } from './s3-location';
@@ -142,12 +149,12 @@ export class S3Backend implements StoreBackend {
     });
   }
 
-  copyFrom(sourceUrl: string, key: string, call: StoreCall): Promise<void> {
+  copyFrom(sourceUrl: string, { key, newKey }: CopyKeys, call: StoreCall): Promise<void> {
     const { bucket, prefix } = parseS3Url(sourceUrl);
     const source = { Bucket: bucket, Key: prefix + key };
     const options = { abortSignal: call.signal };
     return this.#connection.send(call, async (client, { CopyObjectCommand, GetObjectCommand }) => {
-      const command = new CopyObjectCommand({ ...this.#object(key), CopySource: `${bucket}/${source.Key}` });
+      const command = new CopyObjectCommand({ ...this.#object(newKey), CopySource: `${bucket}/${source.Key}` });
       const { CopyObjectResult } = await client.send(command, options).catch(async (error: unknown) => {
         // SeaweedFS reports a missing source as an invalid argument. A read then fails with NoSuchKey.
         const isAmbiguous = (error as Error).name === 'InvalidArgument';

@@ -42,6 +42,13 @@ export function decodeObject<T>(key: string, bytes: Buffer, readBody: (reader: B
   }
 }
 
+/** Encodes the body of the untrusted object `key` again, under `newKey`. */
+export function encodeUnderKey(key: string, bytes: Buffer, newKey: string): RemoteResult<Buffer> {
+  return decodeObject(key, bytes, (reader) =>
+    encodeObject(newKey, (writer) => writer.bytes(reader.bytes(reader.remaining))),
+  );
+}
+
 /** Returns the checksum that an encoded object ends with. */
 export function checksumOf(encoded: Buffer): number {
   return encoded.readUInt32BE(encoded.length - CRC_BYTES);

@@ -44,7 +44,7 @@ export async function writeSegment(access: RemoteAccess, upload: SegmentUpload):
   if (!written.ok) return body.sourceError === undefined ? written : { ok: false, sourceError: body.sourceError };
   const chunks = body.table.finish();
   invariant(chunks.at(-1)?.endOffset === source.endOffset, 'an upload must end with its last batch', { key });
-  const verified = await verifyChunks(access, upload, chunks);
+  const verified = await verifySegment(access, { name, chunks }, (bytes) => upload.pacer.pause(bytes, 'read-back'));
   if (!verified.ok) return verified;
   const index = {
     ...source,
@@ -90,16 +90,17 @@ class SegmentBody implements ObjectBody {
   }
 }
 
-async function verifyChunks(
+/** Downloads the segment `name`, and checks its chunks. Before each request it calls `pause`, and ends if that is false. */
+export async function verifySegment(
   access: RemoteAccess,
-  { name, pacer }: SegmentUpload,
-  chunks: readonly Chunk[],
+  { name, chunks }: { readonly name: string; readonly chunks: readonly Chunk[] },
+  pause: (bytes: number) => Promise<boolean> | boolean = () => true,
 ): Promise<RemoteResult<void>> {
   // A read returns the chunks before a corrupt one, so the next read begins with that one and fails.
   for (let verified = 0; verified < chunks.length;) {
     const run = chunks.slice(verified, verified + CHUNKS_PER_READ);
     const bytes = run.reduce((sum, { length }) => sum + length, 0);
-    if (!(await pacer.pause(bytes, 'read-back')))
+    if (!(await pause(bytes)))
       return { ok: false, error: { kind: 'aborted', message: `The upload of the segment ${name} was cancelled.` } };
     const read = await readChunks(access, name, run);
     if (!read.ok) return read;

@@ -79,8 +79,8 @@ export class ObservedStore implements ObjectStore {
     return this.#observe('delete', this.store.delete(keys, signal));
   }
 
-  copyFrom(source: ObjectStore, key: string, signal: AbortSignal): Promise<StoreResult<void>> {
-    return this.#observe('copy', this.store.copyFrom(source, key, signal));
+  copyFrom(source: ObjectStore, key: string, signal: AbortSignal, newKey?: string): Promise<StoreResult<void>> {
+    return this.#observe('copy', this.store.copyFrom(source, key, signal, newKey));
   }
 
   async #observe<T>(operation: Operation, request: Promise<StoreResult<T>>): Promise<StoreResult<T>> {

@@ -107,14 +107,14 @@ export class MemoryObjectStore implements ObjectStore {
     return this.#send({ operation: 'delete', keys: [...keys], signal, apply });
   }
 
-  copyFrom(source: ObjectStore, key: string, signal: AbortSignal): Promise<StoreResult<void>> {
+  copyFrom(source: ObjectStore, key: string, signal: AbortSignal, newKey = key): Promise<StoreResult<void>> {
     const apply = () => {
       const bytes = this.#objects.get(`${source.url}/${key}`);
       if (bytes === undefined) return 'not-found';
-      this.#objects.set(`${this.url}/${key}`, bytes);
+      this.#objects.set(`${this.url}/${newKey}`, bytes);
       return DONE;
     };
-    return this.#send({ operation: 'copy', keys: [key], signal, apply });
+    return this.#send({ operation: 'copy', keys: [newKey], signal, apply });
   }
 
   #read(key: string, signal: AbortSignal, part: (bytes: Buffer) => Outcome<Buffer>): Promise<StoreResult<Buffer>> {

@@ -106,7 +106,8 @@ function describeWrites(current: Current): void {
     await f.put('a/b', 'replaced', source);
     await f.value(source.delete(['a/b'], signal));
     expect(await f.kind(f.store.copyFrom(source, 'a/b', signal))).toBe('not-found');
-    expect(await f.text('a/b')).toBe('copied');
+    await f.value(f.store.copyFrom(f.store, 'a/b', signal, 'c/d'));
+    expect([await f.text('a/b'), await f.text('c/d')]).toEqual(['copied', 'copied']);
   });
 }
 
