@@ -30,5 +30,5 @@ export type { CopySource } from './integrity/fetch-copy';
 export type { SegmentScan } from './integrity/log-integrity';
 export { decodeProducerSnapshot } from './checkpoints/producer-snapshot';
 export type { UploadBacklog } from './tiering/log-tiering';
-export type { UploadSource } from './tiering/upload-source';
+export type { UploadMark, UploadSource } from './tiering/upload-source';
 export type { RemoteMiss, RemoteReader, RemoteSearch, TieredLog } from './remote-reads/remote-reader';

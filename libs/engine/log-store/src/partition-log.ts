@@ -133,6 +133,11 @@ export class PartitionLog {
     return this.log.truncations;
   }
 
+  /** Number of deletions and replacements of segments since the log was opened. A reader compares it across a wait. */
+  get segmentRemovals(): number {
+    return this.log.segments.removals;
+  }
+
   /** The first offset that has not been compacted. */
   get firstDirtyOffset(): Offset {
     return this.log.firstDirtyOffset;

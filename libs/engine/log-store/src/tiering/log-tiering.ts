@@ -18,7 +18,7 @@ import { moveLogStart } from '../segments/delete-segments';
 import type { LogSegment } from '../segments/log-segment';
 import { deleteUploadedSegments, type LocalRetention } from './delete-uploaded-segments';
 import { endRestart, restartLog, startAtBase, type LogRestart } from './restart-log';
-import { findUploadSource, type UploadSource } from './upload-source';
+import { findUploadSource, markLogEnd, type UploadMark, type UploadSource } from './upload-source';
 
 /** The local records from an offset on. */
 export interface UploadBacklog {
@@ -159,13 +159,18 @@ export class LogTiering {
       : segments.active.createdAt;
   }
 
+  /** Notes the end of a log that has records, with the producer state there. */
+  mark(): UploadMark {
+    return markLogEnd(this.log);
+  }
+
   /**
-   * Describes the batches from offset `from` to the end of the first closed segment that has any; undefined if that
-   * segment ends above `upTo`, which must not be above the last stable offset. Errors: OPERATION_NOT_ATTEMPTED if the
-   * segment was deleted, truncated or replaced, CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR.
+   * Describes the batches from offset `from` to the end of the first closed segment that has any, or else to `mark`;
+   * undefined if both are above `upTo`, which must not be above the last stable offset. Errors: OPERATION_NOT_ATTEMPTED
+   * if the segment was deleted, truncated or replaced, CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR.
    */
-  uploadSource(from: Offset, upTo: Offset): Promise<Result<UploadSource | undefined>> {
-    return findUploadSource(this.log, { from, upTo }, this.isOpen);
+  uploadSource(from: Offset, upTo: Offset, mark?: UploadMark): Promise<Result<UploadSource | undefined>> {
+    return findUploadSource(this.log, { from, upTo, mark }, this.isOpen);
   }
 
   /**

@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { failure, NO_EPOCH, success, type Offset, type Result } from '@milena/model';
+import { addOffset, failure, NO_EPOCH, success, type Offset, type Result } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import { batchesOf } from '@milena/record-batch';
 import type { EpochEntry } from '@milena/replication';
@@ -11,14 +11,36 @@ import { reportCorruption, viewOf } from '../disk-reads/run-read';
 import { CHUNK_BYTES, ScanInterrupted } from '../integrity/segment-reader';
 import type { LogState } from '../log-state';
 import type { BatchBoundary } from '../segments/batch-boundary';
-import type { LogSegment } from '../segments/log-segment';
 import type { AbortedTransaction } from '../segments/transaction-index';
 import { producersAt } from './producers-at';
 
 /** Size of the reads that look for a batch after an index entry. */
 const SEARCH_BYTES = 16 * 1024;
 
-/** The next part of a log to upload: the batches of one closed segment from an offset on, and what describes them. */
+/** The end of a log at one moment. An upload may end there, although its segment is not closed. */
+export interface UploadMark extends Pick<
+  UploadSource,
+  'endOffset' | 'lastEpoch' | 'retentionTimestamp' | 'producerSnapshot'
+> {
+  /** The active segment of that moment, with its size. */
+  readonly view: SegmentView;
+  readonly generation: number;
+}
+
+/** Implements `LogTiering.mark`. */
+export function markLogEnd(log: LogState): UploadMark {
+  const { active } = log.segments;
+  return {
+    view: viewOf(log, active),
+    generation: active.generation,
+    endOffset: log.logEndOffset,
+    lastEpoch: log.epochs.epochAt(addOffset(log.logEndOffset, -1)),
+    retentionTimestamp: active.largestTimestamp,
+    producerSnapshot: encodeProducerSnapshot(log.producers.entries()),
+  };
+}
+
+/** The next part of a log to upload: the batches of one segment from an offset on, and what describes them. */
 export interface UploadSource {
   /** The source has every batch of the offsets [startOffset, endOffset). Its first batch may begin before or after the start. */
   readonly startOffset: Offset;
@@ -45,38 +67,49 @@ export interface UploadSource {
 /** Implements `LogTiering.uploadSource`. */
 export async function findUploadSource(
   log: LogState,
-  { from, upTo }: { readonly from: Offset; readonly upTo: Offset },
+  { from, upTo, mark }: { readonly from: Offset; readonly upTo: Offset; readonly mark?: UploadMark | undefined },
   isOpen: () => boolean,
 ): Promise<Result<UploadSource | undefined>> {
   // Compaction may have left segments without a batch. They become an offset gap at the start of the source.
   for (const segment of log.segments.from(from).slice(0, -1)) {
-    const reader = new UploadReader(log, segment, isOpen);
-    if (reader.view.endOffset > upTo) break;
-    const source = await reader.run(() => reader.describe(from));
+    const view = viewOf(log, segment);
+    if (view.endOffset > upTo) break;
+    const reader = new UploadReader(log, { view, generation: segment.generation }, isOpen);
+    const source = await reader.run(() => reader.describe(from, undefined));
     if (!source.ok || source.value !== undefined) return source;
   }
-  return success(undefined);
+  if (mark === undefined || mark.endOffset <= from || mark.endOffset > upTo) return success(undefined);
+  const reader = new UploadReader(log, mark, isOpen);
+  return reader.run(() => reader.describe(from, mark));
 }
 
-/** Reads one closed segment for as long as it is part of the log. */
+/** Reads one view of a segment for as long as the segment is part of the log. */
 class UploadReader {
   readonly view: SegmentView;
   readonly #generation: number;
+  readonly #wasClosed: boolean;
 
   constructor(
     private readonly log: LogState,
-    segment: LogSegment,
+    { view, generation }: Pick<UploadMark, 'view' | 'generation'>,
     private readonly isOpen: () => boolean,
   ) {
-    this.view = viewOf(log, segment);
-    this.#generation = segment.generation;
+    this.view = view;
+    this.#generation = generation;
+    this.#wasClosed = log.segments.isClosed(view.segment);
+  }
+
+  /** A closed segment that is active again shows a truncation. */
+  #isInLog(): boolean {
+    const { segments } = this.log;
+    return this.#wasClosed ? segments.isClosed(this.view.segment) : segments.all.includes(this.view.segment);
   }
 
   /** Runs `read` in the background of the log directory's reads. */
   run<T>(read: () => Promise<T>): Promise<Result<T>> {
     const { log, view } = this;
     const changed = (): Result<never> | undefined =>
-      this.isOpen() && view.segment.generation === this.#generation && log.segments.isClosed(view.segment)
+      this.isOpen() && view.segment.generation === this.#generation && this.#isInLog()
         ? undefined
         : failure('OPERATION_NOT_ATTEMPTED', `${view.segment.path('log')} was deleted, truncated or replaced`);
     return log.reads.runInBackground(async () => {
@@ -99,26 +132,31 @@ class UploadReader {
   }
 
   /** Returns undefined if the segment has no batch from offset `from` on. */
-  async describe(from: Offset): Promise<UploadSource | undefined> {
+  async describe(from: Offset, mark: UploadMark | undefined): Promise<UploadSource | undefined> {
     const { log, view } = this;
     const start = await this.#batchWith(from);
     if (start.position >= view.size) return undefined;
-    // The source ends with its last batch, not with a gap that Kafka's compaction has left: replicas compare the leader
-    // epoch of its last offset.
-    const { offset: endOffset, previousEpoch = NO_EPOCH } = await this.#batchWith(view.endOffset);
-    const abortedTransactions = await findAborted(log, from, endOffset);
-    const producers = await producersAt(log, view.endOffset, this.isOpen);
+    const { endOffset, lastEpoch, retentionTimestamp, producerSnapshot } = mark ?? (await this.#segmentEnd());
     return {
       startOffset: from,
       endOffset,
       sizeBytes: view.size - start.position,
-      lastEpoch: previousEpoch,
-      retentionTimestamp: view.segment.largestTimestamp,
-      abortedTransactions,
+      lastEpoch,
+      retentionTimestamp,
+      abortedTransactions: await findAborted(log, from, endOffset),
       epochs: log.epochs.entries.filter(({ startOffset }) => startOffset < endOffset),
-      producerSnapshot: encodeProducerSnapshot(producers),
+      producerSnapshot,
       slices: () => this.#slices(start),
     };
+  }
+
+  async #segmentEnd(): Promise<Omit<UploadMark, 'view' | 'generation'>> {
+    const { log, view } = this;
+    // The source ends with its last batch, not with a gap that Kafka's compaction has left: replicas compare the leader
+    // epoch of its last offset.
+    const { offset: endOffset, previousEpoch: lastEpoch = NO_EPOCH } = await this.#batchWith(view.endOffset);
+    const producerSnapshot = encodeProducerSnapshot(await producersAt(log, view.endOffset, this.isOpen));
+    return { endOffset, lastEpoch, retentionTimestamp: view.segment.largestTimestamp, producerSnapshot };
   }
 
   /** Finds the first batch that ends above offset `at`, or else the end of the last batch. */
