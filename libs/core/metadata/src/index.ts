@@ -95,7 +95,7 @@ export { hasPartitionProblem, topicHealth, type TopicHealth } from './partition-
 export { reportedReplicationFactor } from './reported-replication-factor';
 export {
   remoteLogStateOnWire,
-  remoteStorageState,
+  remoteStorageOnWire,
   type RemoteLogRecord,
   type RemoteStorageState,
 } from './records/remote-log-record-types';

@@ -94,7 +94,7 @@ const LOG: readonly MetadataRecord[] = [
     iterations: 4096,
   },
   { type: 'AccessControlEntryRecord', ...acl },
-  { type: 'RestoreRecord', sourceUrl: 's3://bucket/prefix', generation: 2, isComplete: true },
+  { type: 'RestoreRecord', sourceUrl: 's3://bucket/prefix', generation: 2, isComplete: true, recoveryPoint: 'p' },
   {
     type: 'ZnodeRecord',
     path: '/a',
@@ -145,6 +145,7 @@ const LOG: readonly MetadataRecord[] = [
     storageId: id,
     generation: 2,
     ownerTag: '0123abcd',
+    recoveryPoints: { begun: 3, complete: 2, timeMs: 1_800_000_000_000 },
     heartbeat: 'b',
     previousHeartbeat: 'a',
     isRetentionPaused: true,

@@ -85,9 +85,8 @@ export function topicKey(key: string): KeyDefinition | undefined {
 
 /** Whether Apache Kafka has a topic config that is in `TOPIC_KEYS`. */
 export function isKafkaTopicKey(key: string): boolean {
-  return (
-    key !== REASSIGNMENT_THROTTLE_KEY && key !== 'remote.upload.interval.ms' && !(key in TOPIC_SCHEMA_VALIDATION_KEYS)
-  );
+  const ownKeys = [REASSIGNMENT_THROTTLE_KEY, 'remote.upload.interval.ms', 'remote.log.restore.in.progress'];
+  return !ownKeys.includes(key) && !(key in TOPIC_SCHEMA_VALIDATION_KEYS);
 }
 
 function ownValue(key: string, definition: KeyDefinition, own: ReadonlyMap<string, string>): ConfigValue | undefined {

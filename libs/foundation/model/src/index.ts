@@ -68,6 +68,7 @@ export { parseQuantity, quantitySyntax, quantityText, unitOfKey, withoutUnit } f
 export { sizeText } from './size-text';
 export { inBatches } from './in-batches';
 export { addToSet } from './add-to-set';
+export { groupBy } from './group-by';
 export { stringHashCode } from './string-hash-code';
 export { groupPartition } from './coordinator/group-partition';
 export type { KeyedBytes, LogEntry, TransactionEnd } from './coordinator/log-entry';

@@ -32,6 +32,8 @@ export interface BrokerLimits {
   readonly remoteSweepIntervalMsMax: number;
   /** Maximum memory for the decompressed records of the schemas topic, which a backup and a restore hold all at once. */
   readonly backupSchemasBytesMax: number;
+  /** The size at which a backup segment of a compacted partition ends. An upload and a restore hold one in memory. */
+  readonly backupSegmentBytes: number;
 }
 
 /** Default limits, suitable for a broker of typical size. */
@@ -43,4 +45,5 @@ export const DEFAULT_BROKER_LIMITS: BrokerLimits = {
   remoteSegmentsPerPage: 128,
   remoteSweepIntervalMsMax: 24 * 3_600_000,
   backupSchemasBytesMax: 1024 * 1024 * 1024,
+  backupSegmentBytes: 8 * 1024 * 1024,
 };

@@ -23,7 +23,7 @@ export class BrokerPeers {
 
   constructor(
     private readonly options: BrokerPeersOptions,
-    purpose: 'transactions' | 'share groups' | 'restart check' | 'repair' | 'restore' | 'mirror',
+    purpose: 'transactions' | 'share groups' | 'restart check' | 'repair' | 'backup' | 'mirror',
   ) {
     const { connector } = options;
     this.#channels = createChannelCache({ connector, purpose, maxConnections: CONNECTIONS_MAX });

@@ -401,6 +401,10 @@ export class BrokerServer {
       isRestoreSource: restoreStore?.url === store.url,
       incarnationId: this.#incarnationId,
       resign: (partition) => this.scrubber.resign(partition),
+      backup: {
+        holdGarbage: () => this.backup?.points.holdGarbage() ?? (() => false),
+        holdsDeletedTopic: (topicId) => this.backup?.points.holdsDeletedTopic(topicId) ?? false,
+      },
       controller: new RemoteLogClient({ ...broker, channel }),
       image: this.#image,
       hosted: () => this.#replicas.hosted,
@@ -425,11 +429,12 @@ export class BrokerServer {
 
   #createBackup(): ClusterBackup | undefined {
     if (this.remoteLogs === undefined) return undefined;
-    const { store, ownership } = this.remoteLogs;
+    const { remoteLogs } = this;
+    const { store, ownership } = remoteLogs;
     const { connector, restoreStore: source, backupCipher: cipher } = this.options;
     const { platform, config, image, controllerChannel, waitForMetadata, groups } = this.context;
     const broker = { platform, config, image, controllerChannel, waitForMetadata, connector, groups };
-    return new ClusterBackup({ ...broker, replicas: this.#replicas, store, source, cipher, ownership });
+    return new ClusterBackup({ ...broker, replicas: this.#replicas, store, source, cipher, ownership, remoteLogs });
   }
 
   #createMirrorCoordinator(): MirrorCoordinator {

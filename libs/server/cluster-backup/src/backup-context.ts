@@ -1,9 +1,16 @@
-import type { BrokerConfig, BrokerPeers, ControllerCaller } from '@milena/broker-lifecycle';
+import {
+  serverConfigLayers,
+  type BrokerConfig,
+  type BrokerPeers,
+  type ControllerCaller,
+} from '@milena/broker-lifecycle';
+import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
 import type { GroupCoordinators } from '@milena/group-coordinator';
 import type { MetadataImage } from '@milena/metadata';
 import type { Result } from '@milena/model';
 import type { Cipher, ObjectStore } from '@milena/platform';
-import type { ReplicaManager } from '@milena/replica-manager';
+import type { RemoteLogManager } from '@milena/remote-log-manager';
+import type { BrokerReplicas } from '@milena/replica-manager';
 
 /** The parts of a broker that a backup and a restore use. */
 export interface BackupContext extends ControllerCaller {
@@ -26,7 +33,8 @@ export interface BackupContext extends ControllerCaller {
     readonly lastError: { readonly message: string } | undefined;
   };
   readonly groups: Pick<GroupCoordinators, 'locate' | 'commitWithoutMember' | 'committedGroups'>;
-  readonly replicas: Pick<ReplicaManager, 'append' | 'fetch' | 'listOffsets' | 'endOffsetForEpoch'>;
+  readonly replicas: Pick<BrokerReplicas, 'append' | 'fetch' | 'listOffsets' | 'endOffsetForEpoch' | 'hosted'>;
+  readonly remoteLogs: Pick<RemoteLogManager, 'awaitUploadQuota' | 'partitionStatus' | 'updateStorage'>;
   readonly peers: Pick<BrokerPeers, 'call'>;
   /** Aborts when the broker stops. */
   readonly signal: AbortSignal;
@@ -35,4 +43,9 @@ export interface BackupContext extends ControllerCaller {
 /** Whether the cluster is configured to be restored in place, by taking over the objects of its source. */
 export function isRestoredInPlace({ store, source }: BackupContext): boolean {
   return source?.url === store.url;
+}
+
+/** Returns this broker's configuration including the dynamic configs of `image`. */
+export function effectiveConfig({ config }: Pick<BackupContext, 'config'>, image: MetadataImage): ServerConfig {
+  return layeredServerConfig(serverConfigLayers(image, config));
 }

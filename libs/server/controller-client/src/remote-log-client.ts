@@ -56,7 +56,15 @@ export class RemoteLogClient {
 
   /** Changes the cluster's claim to its object store, and returns the claim that holds. An empty change only reads it. */
   updateStorage(change: Partial<RemoteStorageChange>): Promise<Result<RemoteStorageState>> {
-    const unchanged = { heartbeat: '', replacedHeartbeat: '', generation: 0, resumesRetention: false };
+    const unchanged = {
+      heartbeat: '',
+      replacedHeartbeat: '',
+      generation: 0,
+      resumesRetention: false,
+      beginsPoint: false,
+      completedPoint: 0,
+      pointTimeMs: 0,
+    };
     return this.#call(updateRemoteStorageRpc, (sender) => ({ ...sender, ...unchanged, ...change }));
   }
 

@@ -1,3 +1,4 @@
+export type { BackupHolds } from './backup-holds';
 export type {
   LocalRetentionReason,
   RemoteLogStatus,

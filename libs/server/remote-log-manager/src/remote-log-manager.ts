@@ -20,6 +20,7 @@ import type {
   RestartPoint,
   TieredPartition,
 } from '@milena/replica-manager';
+import type { BackupHolds } from './backup-holds';
 import { DeletedTopics } from './garbage/deleted-topics';
 import { ObjectDeleter } from './garbage/object-deleter';
 import { UnknownPartitions } from './garbage/unknown-partitions';
@@ -58,6 +59,7 @@ export interface RemoteLogManagerOptions {
   readonly incarnationId: Uuid;
   readonly controller: RemoteLogClient;
   readonly resign: BrokerContext['resign'];
+  readonly backup: BackupHolds;
   readonly image: () => MetadataImage;
   readonly hosted: () => BrokerReplicas['hosted'];
   /** The metadata offset that every broker with tiered storage is known to have applied; -1 if unknown. */
@@ -101,7 +103,7 @@ export class RemoteLogManager implements BrokerModule, RemoteLogs, RemoteLogStat
     const taskIntervalMs = config.server.number('remote.log.manager.task.interval.ms');
     const delayMs = config.server.number('remote.log.delete.delay.ms');
     const store = new ObservedStore(options.store, platform, 2 * taskIntervalMs);
-    const shared = { platform, nodeId, store, controller, image, signal };
+    const shared = { platform, nodeId, store, controller, image, signal, backup: options.backup };
     const onChanged = (): void => this.#permissionsChanged();
     const ownership = new StoreOwnership({
       ...shared,
@@ -130,7 +132,7 @@ export class RemoteLogManager implements BrokerModule, RemoteLogs, RemoteLogStat
       retryingStore: retryingStore(store, platform, config.server.number('remote.log.storage.retry.timeout.ms')),
       ownership,
       controller,
-      deleter: new ObjectDeleter({ clock: platform.clock, store, ownership, delayMs, signal }),
+      deleter: new ObjectDeleter({ ...shared, clock: platform.clock, ownership, delayMs }),
       throttle: new UploadThrottle(platform, server),
       traffic: new RemoteTraffic(platform.meter),
       warnings: createWarnings(platform),
@@ -185,6 +187,14 @@ export class RemoteLogManager implements BrokerModule, RemoteLogs, RemoteLogStat
   get mayApplyRetention(): boolean {
     return this.ownership.wasOwned && !this.#storage().isRetentionPaused;
   }
+
+  /** Waits until `remote.log.manager.copy.max.bytes.per.second` allows an upload. Resolves to false if the broker stops. */
+  awaitUploadQuota(bytes: number): Promise<boolean> {
+    return this.#context.throttle.pause(bytes);
+  }
+
+  /** Changes the cluster's claim to the store; see `RemoteLogClient.updateStorage`. */
+  readonly updateStorage: RemoteLogClient['updateStorage'] = (change) => this.options.controller.updateStorage(change);
 
   /** Rebuilds the manifest of a partition that this broker leads, or only checks whether that is needed and possible. */
   async rebuildManifest(request: {

@@ -8,7 +8,7 @@ const SPREAD_BYTES_PER_MS_MIN = 4 * 1024;
 
 /** What decides how fast one upload should be. */
 export interface UploadDemand {
-  /** The size of the partition's closed segments that are not uploaded yet. */
+  /** The size of the partition's records that are due for upload. */
   readonly backlogBytes: number;
   /** Whether other work waits for this upload to end. */
   readonly isBlocking: () => boolean;
@@ -52,6 +52,11 @@ export class UploadThrottle {
         return direction === 'read-back' || this.#throttler.pause(bytes);
       },
     };
+  }
+
+  /** Applies only the rate limit. Resolves to false if the broker stops. */
+  pause(bytes: number): Promise<boolean> {
+    return this.#throttler.pause(bytes);
   }
 
   close(): void {

@@ -342,6 +342,9 @@ const CASES = [
     replacedHeartbeat: 'a',
     generation: 2,
     resumesRetention: true,
+    beginsPoint: true,
+    completedPoint: 7,
+    pointTimeMs: 1_800_000_000_000,
   }),
   ...responses(
     updateRemoteStorageRpc,

@@ -6,7 +6,7 @@ import type {
   RemoveRemoteTombstoneRequest,
   UpdateRemoteStorageRequest,
 } from '@milena/controller';
-import { remoteLogStateOnWire, remoteStorageState, type RemoteStorageState } from '@milena/metadata';
+import { remoteLogStateOnWire, remoteStorageOnWire, type RemoteStorageState } from '@milena/metadata';
 import type { Result, Uuid } from '@milena/model';
 import { RemoteLogService } from '@milena/proto/controller/remote_log';
 import { defineRpc } from '../rpc';
@@ -82,24 +82,32 @@ export const claimStorageIdRpc = defineRpc(
 export const updateRemoteStorageRpc = defineRpc(
   RemoteLogService.method.updateRemoteStorage,
   {
-    toWire: (request: UpdateRemoteStorageRequest) => ({ ...request, ...senderToWire(request) }),
+    toWire: (request: UpdateRemoteStorageRequest) => ({
+      ...request,
+      ...senderToWire(request),
+      completedPoint: BigInt(request.completedPoint),
+      pointTimeMs: BigInt(request.pointTimeMs),
+    }),
     fromWire: (message): UpdateRemoteStorageRequest => ({
       ...senderFromWire(message),
       heartbeat: message.heartbeat,
       replacedHeartbeat: message.replacedHeartbeat,
       generation: naturalFromWire(message.generation, 'generation'),
       resumesRetention: message.resumesRetention,
+      beginsPoint: message.beginsPoint,
+      completedPoint: offsetFromWire(message.completedPoint),
+      pointTimeMs: offsetFromWire(message.pointTimeMs),
     }),
   },
   {
     toWire: (response: Result<RemoteStorageState>) => ({
       ...outcomeToWire(response),
-      ...(response.ok && { state: response.value }),
+      ...(response.ok && { state: remoteStorageOnWire.toWire(response.value) }),
     }),
     fromWire: (message): Result<RemoteStorageState> =>
       outcomeFromWire(message, () => {
         if (message.state === undefined) throw new MalformedInput('the state of the remote storage is missing');
-        return remoteStorageState(message.state);
+        return remoteStorageOnWire.fromWire(message.state);
       }),
   },
 );

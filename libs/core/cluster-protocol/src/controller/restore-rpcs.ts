@@ -30,6 +30,7 @@ export const updateRestoreRpc = defineRpc(
       sourceUrl: message.sourceUrl,
       generation: naturalFromWire(message.generation, 'generation'),
       isComplete: message.isComplete,
+      recoveryPoint: message.recoveryPoint,
       nextProducerId: producerId(offsetFromWire(message.nextProducerId)),
       validateOnly: message.validateOnly,
       timeoutMs: naturalFromWire(message.timeoutMs, 'timeout'),
@@ -49,6 +50,7 @@ export const restoreTopicsRpc = defineRpc(
     fromWire: (message): RestoreTopicsRequest => ({
       principal: message.principal,
       topics: message.topics.map(topicFromWire),
+      hasNewIds: message.hasNewIds,
       validateOnly: message.validateOnly,
       timeoutMs: naturalFromWire(message.timeoutMs, 'timeout'),
     }),

@@ -7,7 +7,15 @@ it('updateRemoteStorage rejects a malformed heartbeat', () => {
   const scenario = new Scenario();
   scenario.start(1, { tiered: true });
   REMOTE_LOG_COMMANDS['claim-storage']!(scenario, 'first', []);
-  const change = { heartbeat: '../x', replacedHeartbeat: '', generation: 0, resumesRetention: false };
+  const change = {
+    heartbeat: '../x',
+    replacedHeartbeat: '',
+    generation: 0,
+    resumesRetention: false,
+    beginsPoint: false,
+    completedPoint: 0,
+    pointTimeMs: 0,
+  };
   const result = scenario.commit(updateRemoteStorage(scenario.image, { ...sender(scenario, []), ...change }));
   expect(result).toMatchObject({ error: { code: 'INVALID_REQUEST' } });
 });

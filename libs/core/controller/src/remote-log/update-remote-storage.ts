@@ -15,6 +15,12 @@ export interface RemoteStorageChange {
   /** If above the current generation, `heartbeat` takes the store over, which pauses retention. */
   readonly generation: number;
   readonly resumesRetention: boolean;
+  /** Whether the next recovery point begins. */
+  readonly beginsPoint: boolean;
+  /** The sequence number of a recovery point that is complete, or 0. Nothing changes if a later one has begun. */
+  readonly completedPoint: number;
+  /** The time of `completedPoint`, in milliseconds since 1970. */
+  readonly pointTimeMs: number;
 }
 
 /** UpdateRemoteStorage request. */
@@ -43,16 +49,33 @@ export function updateRemoteStorage(
 function changedState(current: RemoteStorageState, change: RemoteStorageChange): Result<RemoteStorageState> {
   const { heartbeat, replacedHeartbeat, generation, resumesRetention } = change;
   if (resumesRetention) return success(current.isRetentionPaused ? { ...current, isRetentionPaused: false } : current);
+  if (change.beginsPoint || change.completedPoint > 0) return success(withPoint(current, change));
   if (heartbeat === '' || replacedHeartbeat !== current.heartbeat) return success(current);
   const [, ownerTag] = HEARTBEAT.exec(heartbeat) ?? [];
   if (ownerTag === undefined || heartbeat <= replacedHeartbeat)
     return failure('INVALID_REQUEST', `the heartbeat must be a valid name that follows '${replacedHeartbeat}'`);
   if (generation > current.generation)
-    return success({ ...current, generation, ownerTag, heartbeat, previousHeartbeat: '', isRetentionPaused: true });
+    return success({ ...withNewGeneration(current), generation, ownerTag, heartbeat, previousHeartbeat: '' });
   return success({
     ...current,
     ownerTag: current.ownerTag || ownerTag,
     heartbeat,
     previousHeartbeat: replacedHeartbeat,
   });
+}
+
+function withPoint(current: RemoteStorageState, change: RemoteStorageChange): RemoteStorageState {
+  const { begun = 0, complete = 0, timeMs = 0 } = current.recoveryPoints ?? {};
+  if (change.beginsPoint) return { ...current, recoveryPoints: { begun: begun + 1, complete, timeMs } };
+  if (change.completedPoint !== begun || complete === begun) return current;
+  return { ...current, recoveryPoints: { begun, complete: begun, timeMs: change.pointTimeMs } };
+}
+
+/** Returns the claim after a restore or a take-over: retention is paused, and no point so far counts or can complete. */
+export function withNewGeneration(current: RemoteStorageState): RemoteStorageState {
+  const { recoveryPoints: points } = current;
+  const paused = { ...current, isRetentionPaused: true };
+  return points === undefined
+    ? paused
+    : { ...paused, recoveryPoints: { begun: points.begun + 1, complete: 0, timeMs: 0 } };
 }

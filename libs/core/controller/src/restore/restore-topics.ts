@@ -32,6 +32,8 @@ export interface RestorableTopic {
 export interface RestoreTopicsRequest {
   readonly principal: string;
   readonly topics: readonly RestorableTopic[];
+  /** Whether the topics are copies with new ids. Only those are accepted while no restore is in progress. */
+  readonly hasNewIds: boolean;
   readonly validateOnly: boolean;
   readonly timeoutMs: number;
 }
@@ -70,8 +72,8 @@ function topicRecords(
   request: RestoreTopicsRequest,
   context: Context,
 ): Result<readonly MetadataRecord[]> {
-  const { topics, validateOnly } = request;
-  if (!validateOnly && image.restore?.isComplete !== false)
+  const { topics, validateOnly, hasNewIds } = request;
+  if (!validateOnly && !hasNewIds && image.restore?.isComplete !== false)
     return failure('INVALID_REQUEST', 'no restore is in progress');
   const ids = new Map(topics.map(({ name, topicId }) => [name, topicId]));
   const epochs = new Map(topics.map(({ topicId, leaderEpoch }) => [topicId, leaderEpoch]));

@@ -1,6 +1,7 @@
 import { REMOTE_STORAGE_FEATURE, type MetadataImage, type MetadataRecord, type RestoreState } from '@milena/metadata';
 import { failure, NO_OFFSET, ZERO_OFFSET, success, type Offset, type ProducerId, type Result } from '@milena/model';
 import type { Decision } from '../decision';
+import { withNewGeneration } from '../remote-log/update-remote-storage';
 
 /** UpdateRestore request: begins the restore from a backup or, with `isComplete`, completes it. */
 export interface UpdateRestoreRequest extends RestoreState {
@@ -35,7 +36,7 @@ export function updateRestore(image: MetadataImage, request: UpdateRestoreReques
 }
 
 function restoreRecords(image: MetadataImage, request: UpdateRestoreRequest): Result<readonly MetadataRecord[]> {
-  const { sourceUrl, generation, isComplete, nextProducerId } = request;
+  const { sourceUrl, generation, isComplete, recoveryPoint, nextProducerId } = request;
   const { restore, remoteStorage } = image;
   if (image.featureLevel(REMOTE_STORAGE_FEATURE) === 0)
     return failure('UNSUPPORTED_VERSION', `a restore requires the feature ${REMOTE_STORAGE_FEATURE} at level 1`);
@@ -58,8 +59,8 @@ function restoreRecords(image: MetadataImage, request: UpdateRestoreRequest): Re
   // The source's producers may continue their sequence numbers in partitions that are restored without records.
   const deletedTopics = { firstProducerId: nextProducerId, nameHashes: [] };
   return success([
-    { type: 'RestoreRecord', sourceUrl, generation, isComplete },
-    { type: 'RemoteStorageRecord', ...remoteStorage, isRetentionPaused: true },
+    { type: 'RestoreRecord', sourceUrl, generation, isComplete, recoveryPoint },
+    { type: 'RemoteStorageRecord', ...withNewGeneration(remoteStorage) },
     { type: 'ProducerIdsRecord', brokerId: 0, brokerEpoch: ZERO_OFFSET, nextProducerId, deletedTopics },
   ]);
 }

@@ -68,6 +68,9 @@ export const REMOTE_LOG_COMMANDS: Readonly<Record<string, Command>> = {
       replacedHeartbeat: heartbeatOf(numberOption(words, 'after')),
       generation: numberOption(words, 'generation') ?? 0,
       resumesRetention: words.includes('resume'),
+      beginsPoint: words.includes('begin-point'),
+      completedPoint: numberOption(words, 'complete-point') ?? 0,
+      pointTimeMs: numberOption(words, 'time') ?? 0,
     };
     const state = scenario.commit(updateRemoteStorage(scenario.image, { ...sender(scenario, words), ...change }));
     return state.ok ? success(null) : state;
@@ -81,8 +84,12 @@ export const REMOTE_LOG_COMMANDS: Readonly<Record<string, Command>> = {
   },
 };
 
-/** Formats a RemoteLogRecord briefly; undefined for any other record. */
+/** Formats a RemoteLogRecord, or the recovery points of a claim, briefly; undefined for any other record. */
 export function remoteLogText({ image }: Scenario, record: MetadataRecord): string | undefined {
+  if (record.type === 'RemoteStorageRecord' && record.recoveryPoints !== undefined) {
+    const { begun, complete, timeMs } = record.recoveryPoints;
+    return `recovery points of generation ${record.generation}: begun ${begun}, complete ${complete} at ${timeMs}`;
+  }
   if (record.type !== 'RemoteLogRecord') return undefined;
   const { topicId, partitionId, version, startOffset, endOffset } = record;
   return `remote log ${image.topicById(topicId)?.name}-${partitionId} v${version} ${startOffset}..${endOffset}`;

@@ -35,6 +35,18 @@ export interface RemoteStorageState {
   readonly previousHeartbeat: string;
   /** Whether retention deletes no records of partitions with a remote log, until an operator resumes it. */
   readonly isRetentionPaused: boolean;
+  /** Unset until the first recovery point of the backup has begun. */
+  readonly recoveryPoints?: RecoveryPoints;
+}
+
+/** The recovery points of a cluster's backup, which are numbered from 1 (decision 99). */
+export interface RecoveryPoints {
+  /** The sequence number of the last point that has begun. */
+  readonly begun: number;
+  /** The sequence number of the last complete point; 0 if this generation has none. */
+  readonly complete: number;
+  /** The time of that point, in milliseconds since 1970; 0 if there is none. */
+  readonly timeMs: number;
 }
 
 /** Replaces the cluster's claim to its prefix. A higher generation is a take-over: see `takeOver`. */
@@ -106,10 +118,24 @@ export const remoteLogStateOnWire = {
   },
 };
 
-/** Copies the fields of a RemoteStorageState, for example from or to its protobuf message. */
-export function remoteStorageState(state: RemoteStorageState): RemoteStorageState {
+/** Converts a RemoteStorageState to and from its protobuf message. `fromWire` throws MalformedInput. */
+export const remoteStorageOnWire = {
+  toWire: (state: RemoteStorageState): MessageInitShape<typeof RemoteStorageRecordSchema> =>
+    convertStorage(state, BigInt),
+  fromWire: (message: MessageShape<typeof RemoteStorageRecordSchema>): RemoteStorageState =>
+    convertStorage(message, longFromWire),
+};
+
+type StorageWith<Long> = Omit<RemoteStorageState, 'recoveryPoints'> & {
+  readonly recoveryPoints?: Readonly<Record<keyof RecoveryPoints, Long>> | undefined;
+};
+
+function convertStorage<From, To>(state: StorageWith<From>, convert: (value: From) => To) {
   const { storageId, generation, ownerTag, heartbeat, previousHeartbeat, isRetentionPaused } = state;
-  return { storageId, generation, ownerTag, heartbeat, previousHeartbeat, isRetentionPaused };
+  const claim = { storageId, generation, ownerTag, heartbeat, previousHeartbeat, isRetentionPaused };
+  if (state.recoveryPoints === undefined) return claim;
+  const { begun, complete, timeMs } = state.recoveryPoints;
+  return { ...claim, recoveryPoints: { begun: convert(begun), complete: convert(complete), timeMs: convert(timeMs) } };
 }
 
 /**
@@ -156,13 +182,13 @@ export const REMOTE_LOG_RECORD_TYPES: RecordTypes<AnyRemoteLogRecord, RemoteLogD
     id: 108,
     message: recordMessage(
       RemoteStorageRecordSchema,
-      (record: RemoteStorageRecord) => remoteStorageState(record),
-      (message) => ({ type: 'RemoteStorageRecord', ...remoteStorageState(message) }),
+      (record: RemoteStorageRecord) => remoteStorageOnWire.toWire(record),
+      (message) => ({ type: 'RemoteStorageRecord', ...remoteStorageOnWire.fromWire(message) }),
     ),
-    replay: (draft, record) => {
-      const generations = record.generation - (draft.remoteStorage?.generation ?? Infinity);
+    replay: (draft, { type: _type, ...state }) => {
+      const generations = state.generation - (draft.remoteStorage?.generation ?? Infinity);
       if (generations > 0) takeOver(draft, generations);
-      draft.remoteStorage = remoteStorageState(record);
+      draft.remoteStorage = state;
     },
   },
   RemoteTombstoneRecord: {

@@ -9,6 +9,8 @@ export interface RestoreState {
   /** Ranks this cluster's backups above those of its source. A cluster that was not restored has generation 0. */
   readonly generation: number;
   readonly isComplete: boolean;
+  /** The name of the recovery point that every attempt restores; empty if the backup has none. */
+  readonly recoveryPoint: string;
 }
 
 /** A restore has begun, or is complete. */
@@ -20,16 +22,20 @@ export interface RestoreParts {
   restore: RestoreState | undefined;
 }
 
+function restoreState({ sourceUrl, generation, isComplete, recoveryPoint }: RestoreState): RestoreState {
+  return { sourceUrl, generation, isComplete, recoveryPoint };
+}
+
 export const RESTORE_RECORD_TYPES: RecordTypes<RestoreRecord, RestoreParts> = {
   RestoreRecord: {
     id: 111,
     message: recordMessage(
       RestoreRecordSchema,
-      ({ sourceUrl, generation, isComplete }: RestoreRecord) => ({ sourceUrl, generation, isComplete }),
-      ({ sourceUrl, generation, isComplete }) => ({ type: 'RestoreRecord', sourceUrl, generation, isComplete }),
+      (record: RestoreRecord) => restoreState(record),
+      (message) => ({ type: 'RestoreRecord', ...restoreState(message) }),
     ),
-    replay: (draft, { sourceUrl, generation, isComplete }) => {
-      draft.restore = { sourceUrl, generation, isComplete };
+    replay: (draft, record) => {
+      draft.restore = restoreState(record);
     },
   },
 };

@@ -181,7 +181,7 @@ const READER_KEYS = {
     type: 'int',
     default: '10',
     min: 1,
-    doc: 'Maximum number of downloads from the object store that the broker has in flight for consumers.',
+    doc: 'Maximum number of downloads from the object store that the broker has in flight for consumers. A small segment and its index count as one download.',
     differs: 'The value limits concurrent downloads, which need no threads.',
   },
 } as const satisfies KeyTable;
@@ -194,7 +194,15 @@ const BACKUP_KEYS = {
     min: 1,
     also: -1,
     unit: 'milliseconds',
-    doc: 'Interval in milliseconds at which brokers with tiered storage upload the metadata, the group offsets and the schemas for `milena restore`. -1 disables the backup.',
+    doc: 'Interval in milliseconds at which brokers with tiered storage make a recovery point: the metadata, the group offsets, and the records of tiered and compacted topics. A restore loses at most this time, plus the time that a point takes. -1 disables the backup.',
+  },
+  'remote.log.backup.retention.ms': {
+    ...BACKUP,
+    type: 'long',
+    default: '86400000',
+    min: 0,
+    unit: 'milliseconds',
+    doc: 'Time in milliseconds for which earlier recovery points and the objects of deleted topics stay in the object store, for `milena topic restore`. The newest two points always stay.',
   },
   'remote.log.backup.encryption.key': {
     ...BACKUP,

@@ -41,12 +41,20 @@ export const TOPIC_REMOTE_LOG_KEYS = {
     type: 'boolean',
     default: 'false',
     doc: 'Whether the leaders of a tiered topic stop uploading. Uploaded records stay readable until retention deletes them (KIP-950).',
+    differs: 'It also excludes the records of a compacted topic from the backup.',
   },
   'remote.log.delete.on.disable': {
     ...TOPIC,
     type: 'boolean',
     default: 'false',
     doc: "Whether remote.storage.enable may be changed to false, which deletes the topic's objects, and with them all records that are no longer on the brokers' disks (KIP-950).",
+  },
+  'remote.log.restore.in.progress': {
+    ...TOPIC,
+    type: 'boolean',
+    default: 'false',
+    doc: 'Whether a restore is filling this compacted topic. Clients get a retriable error meanwhile. The restore sets and removes the config.',
+    differs: 'Not a Kafka config. DescribeConfigs of a topic lists it only if the topic sets it.',
   },
   'remote.storage.enable': {
     ...TOPIC,

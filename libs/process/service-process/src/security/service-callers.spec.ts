@@ -77,8 +77,8 @@ const CLAIMS: readonly Claim[] = [
     {
       ControllerService: 'StartBalance CancelBalance SetBrokerMode',
       MirrorControlService: 'CreateMirrorLink UpdateMirrorLink DeleteMirrorLink ChangeMirrorState',
-      BrokerBackupService:
-        'GetBackupStatus BackUp StartRestore ReadRestoreReport TakeOverStore ResumeRetention RebuildManifest',
+      BrokerBackupService: `GetBackupStatus CreateRecoveryPoint GetRecoveryPoints PurgeDeletedTopic StartRestore
+        ReadRestoreReport TakeOverStore ResumeRetention RebuildManifest`,
       MirrorVerificationService: 'VerifyMirrorPartition',
       MirrorCoordinatorService: 'TestMirrorSource DescribeMirrorLinks CompareMirrorOffsets',
     },
@@ -86,8 +86,13 @@ const CLAIMS: readonly Claim[] = [
   [
     'a broker that carries out a restore',
     ['broker'],
-    { BrokerBackupService: 'RestoreOffsets RestoreSchemas', RestoreService: 'UpdateRestore RestoreTopics' },
+    {
+      BrokerBackupService: 'RestoreOffsets RestoreSchemas RestoreRecords',
+      RestoreService: 'UpdateRestore RestoreTopics',
+    },
   ],
+  ['the coordinator of the recovery points', ['broker'], { BrokerBackupService: 'UploadRecords' }],
+  ['that coordinator or an operator', ['broker', 'gateway'], { BrokerBackupService: 'BackUp' }],
   [
     'an administrator of the quorum',
     ['controller', 'broker', 'gateway', 'operator'],

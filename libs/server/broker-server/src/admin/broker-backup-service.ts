@@ -19,7 +19,11 @@ export function serveBrokerBackup(
         : handle(backup, request, remoteLogs);
   serveService(host, brokerBackupRpcs, {
     getBackupStatus: ifTiered(({ status }) => success({ status })),
-    backUp: ifTiered(async (tiered) => success({ status: await tiered.backUp() })),
+    backUp: ifTiered(async (tiered) => success(await tiered.backUp())),
+    createRecoveryPoint: ifTiered(({ points }, { waitMs }) => points.create(waitMs)),
+    getRecoveryPoints: ifTiered((tiered) => tiered.describePoints()),
+    purgeDeletedTopic: ifTiered((tiered, { topic }) => tiered.purgeDeletedTopic(topic)),
+    uploadRecords: ifTiered(({ uploads }, request) => uploads.advance(request)),
     startRestore: ifTiered(({ restores }, request) => restores.start(request)),
     readRestoreReport: ifTiered(({ restores }, request) => restores.read(request)),
     takeOverStore: ifTiered((tiered, request) => tiered.takeOverStore(request)),
@@ -37,5 +41,6 @@ export function serveBrokerBackup(
     }),
     restoreOffsets: ifTiered((tiered, request) => tiered.restoreOffsets(request)),
     restoreSchemas: ifTiered((tiered, request) => tiered.restoreSchemas(request)),
+    restoreRecords: ifTiered((tiered, request) => tiered.restoreRecords(request)),
   });
 }

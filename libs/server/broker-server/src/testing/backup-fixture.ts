@@ -1,7 +1,7 @@
 import { fromBinary } from '@bufbuild/protobuf';
 import type { ClusterBackup } from '@milena/cluster-backup';
 import type { MetadataRecord } from '@milena/metadata';
-import { NO_EPOCH, offset, type Failure } from '@milena/model';
+import { NO_EPOCH, offset, type Failure, type Result } from '@milena/model';
 import { RestoreClusterResponseSchema, type RestoreClusterResponse } from '@milena/proto/admin/backup';
 import { decodeRecords, batchesOf, encodeBatch } from '@milena/record-batch';
 import { loadRecords, type AppendOutcome, type FetchOutcome } from '@milena/replica-manager';
@@ -13,6 +13,7 @@ export const COPY_URL = 's3://bucket/copy';
 export const WITH_KEY = { 'remote.log.backup.encryption.key': 'secret' };
 const SCHEMAS = { topic: '_schemas', partition: 0 };
 
+type KeyedRecord = readonly [key: string, value: string | null];
 type Config = Readonly<Record<string, string>>;
 type RestoreOptions = Partial<Parameters<ClusterBackup['restores']['start']>[0]>;
 
@@ -44,9 +45,21 @@ export class BackupFixture extends TieredFixture {
   async backUp(...ids: readonly number[]): Promise<void> {
     await this.time.advance(1_500);
     for (const id of ids) {
-      const { error, suspendedReason } = await this.time.resolve(this.backup(id).backUp());
+      const { error, suspendedReason } = (await this.time.resolve(this.backup(id).backUp())).status;
       if (error + suspendedReason !== '') throw new Error(error + suspendedReason);
     }
+  }
+
+  /** Makes a recovery point on the broker `id`, and returns its time. */
+  async makePoint(id = 1): Promise<number> {
+    await this.time.advance(1_500);
+    let outcome: Result<unknown> | undefined;
+    void this.backup(id)
+      .points.create(60_000)
+      .then((result) => (outcome = result));
+    await this.time.runUntil(() => outcome !== undefined, 70_000);
+    if (outcome?.ok !== true) throw new Error(outcome?.error.message);
+    return this.log.image.remoteStorage?.recoveryPoints?.timeMs ?? 0;
   }
 
   /** The keys of the uploads of one part, the oldest first. */
@@ -54,13 +67,24 @@ export class BackupFixture extends TieredFixture {
     return this.objectService.keys(STORE_URL).filter((key) => key.startsWith(`backup/${part}`));
   }
 
-  /** Runs a restore on broker 1 to its end. */
+  /** Runs a restore or a verification on broker 1 to its end. */
   async restore(options: RestoreOptions = {}) {
     const { restores } = this.backup();
     const flags = { validateOnly: false, takeOver: false, allowDataLoss: false, unlimitedRetention: false };
-    const started = restores.start({ principal: 'User:admin', remoteAddress: '127.0.0.1:1', ...flags, ...options });
+    const scope = { asOfMs: 0, topic: '', newTopic: '', verify: false, checksums: false };
+    const started = restores.start({
+      principal: 'User:admin',
+      remoteAddress: '127.0.0.1:1',
+      ...flags,
+      ...scope,
+      ...options,
+    });
     if (!started.ok) throw new Error(started.error.message);
-    await this.time.runUntil(() => !restores.isRunning, 300_000);
+    const hasEnded = (): boolean => {
+      const rest = restores.read({ ...started.value, position: 1_000_000 });
+      return !rest.ok || rest.value.complete;
+    };
+    await this.time.runUntil(hasEnded, 300_000);
     const page = restores.read({ ...started.value, position: 0 });
     const messages = page.ok ? page.value.messages : [];
     const end = restores.read({ ...started.value, position: messages.length });
@@ -78,8 +102,8 @@ export class BackupFixture extends TieredFixture {
     };
   }
 
-  /** Creates an untiered topic with one partition on broker 1. */
-  async createPlainTopic(name: string, id: number): Promise<void> {
+  /** Creates a topic with one partition on broker 1. It is not tiered, unless `config` says so. */
+  async createPlainTopic(name: string, id: number, config: Config = {}): Promise<void> {
     const topicId = testUuid(id);
     const partition: MetadataRecord = {
       type: 'PartitionRecord',
@@ -95,7 +119,9 @@ export class BackupFixture extends TieredFixture {
       leaderRecoveryState: 'RECOVERED',
       directories: this.partitionDirectories([1]),
     };
-    this.log.append([{ type: 'TopicRecord', name, topicId }, partition]);
+    const resource = { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: name } as const;
+    const configs = Object.entries(config).map(([key, value]): MetadataRecord => ({ ...resource, name: key, value }));
+    this.log.append([{ type: 'TopicRecord', name, topicId }, ...configs, partition]);
     await this.time.advance(100);
   }
 
@@ -120,8 +146,13 @@ export class BackupFixture extends TieredFixture {
   }
 
   /** Appends records to the schemas topic, which is created on broker 1 if needed. A null value is a tombstone. */
-  async appendSchemas(...records: readonly (readonly [key: string, value: string | null])[]): Promise<void> {
+  async appendSchemas(...records: readonly KeyedRecord[]): Promise<void> {
     if (this.log.image.topicByName(SCHEMAS.topic) === undefined) await this.createPlainTopic(SCHEMAS.topic, 60);
+    await this.append(SCHEMAS.topic, records);
+  }
+
+  /** Appends one batch to the first partition of a topic. A null value is a tombstone. */
+  async append(topic: string, records: readonly KeyedRecord[]): Promise<AppendOutcome | undefined> {
     const batches = encodeBatch({
       baseOffset: offset(0),
       partitionLeaderEpoch: NO_EPOCH,
@@ -131,26 +162,48 @@ export class BackupFixture extends TieredFixture {
         value: value === null ? null : Buffer.from(value),
       })),
     });
-    const entries = [{ topicPartition: SCHEMAS, batches }];
+    const entries = [{ topicPartition: { topic, partition: 0 }, batches }];
     const request = { acks: -1, timeoutMs: 1_000, entries, onWaiting() {}, onWork() {} } as const;
-    const { replicaManager } = this.broker(1).server.context;
-    await this.time.resolve(new Promise<readonly AppendOutcome[]>((done) => replicaManager.append(request, done)));
+    const replicas = this.#leaderOf(topic);
+    return (
+      await this.time.resolve(new Promise<readonly AppendOutcome[]>((done) => replicas.append(request, done)))
+    )[0];
   }
 
   /** The records of the schemas topic, as `key=value`. */
   async schemas(): Promise<readonly string[]> {
-    const position = { fetchOffset: offset(0), currentLeaderEpoch: NO_EPOCH, lastFetchedEpoch: NO_EPOCH };
-    const limits = { maxBytes: 1 << 20, minBytes: 0, maxWaitMs: 0, onResumed: undefined };
-    const entries = [{ topicPartition: SCHEMAS, ...position, maxBytes: limits.maxBytes }];
-    const { replicaManager } = this.broker(1).server.context;
+    return (await this.records(SCHEMAS.topic)).map((record) => record.replace(/^\d+ /, ''));
+  }
+
+  /** What a `read_committed` consumer reads in the first partition of a topic, as `offset key=value`. Throws its error. */
+  async records(topic: string, from = 0): Promise<readonly string[]> {
+    const position = { fetchOffset: offset(from), currentLeaderEpoch: NO_EPOCH, lastFetchedEpoch: NO_EPOCH };
+    const limits = { maxBytes: 1 << 20, minBytes: 1, maxWaitMs: 500, onResumed: undefined };
+    const entries = [{ topicPartition: { topic, partition: 0 }, ...position, maxBytes: limits.maxBytes }];
+    const replicas = this.#leaderOf(topic);
     const [outcome] = await this.time.resolve(
       new Promise<readonly FetchOutcome[]>((done) =>
-        replicaManager.fetch({ ...limits, entries, isolation: 'uncommitted' }, done),
+        replicas.fetch({ ...limits, entries, isolation: 'committed' }, done),
       ),
     );
-    const records = outcome && (await this.time.resolve(loadRecords(outcome)));
-    const batches = records?.ok === true ? [...batchesOf(records.value)] : [];
-    return batches.flatMap(({ bytes }) => decodeRecords(bytes).map(({ key, value }) => `${key}=${value}`));
+    if (outcome?.error !== 'NONE') throw new Error(outcome?.error);
+    const records = await this.time.resolve(loadRecords(outcome));
+    const batches = records.ok ? [...batchesOf(records.value)] : [];
+    const found: string[] = [];
+    let isAborted = outcome.abortedTransactions.some(({ firstOffset }) => firstOffset < from);
+    // The specs have one transactional producer.
+    for (const { header, bytes } of batches) {
+      isAborted ||= outcome.abortedTransactions.some(({ firstOffset }) => firstOffset === header.baseOffset);
+      if (header.isControl) isAborted = false;
+      else if (!isAborted || !header.isTransactional)
+        found.push(...decodeRecords(bytes).map((record) => `${record.offset} ${record.key}=${record.value}`));
+    }
+    const next = batches.at(-1)?.header.nextOffset;
+    return next === undefined ? found : [...found, ...(await this.records(topic, next))];
+  }
+
+  #leaderOf(topic: string) {
+    return this.broker(this.log.image.topicByName(topic)?.partition(0)?.leader ?? 1).server.context.replicaManager;
   }
 }
 

@@ -1,8 +1,6 @@
-import { serverConfigLayers } from '@milena/broker-lifecycle';
-import { layeredServerConfig } from '@milena/config-schema';
 import { OFFSETS_TOPIC, remoteStorageBroker, type MetadataImage } from '@milena/metadata';
 import { failure, NO_NODE, success, type Result, type TopicPartition } from '@milena/model';
-import type { BackupContext } from '../backup-context';
+import { effectiveConfig, type BackupContext } from '../backup-context';
 import { findOffset } from '../find-offset';
 import type { BackupPart, BackupVersion } from '../format/backup-keys';
 import { metadataEntries } from '../format/metadata-entries';
@@ -58,7 +56,7 @@ export async function partContent(
 ): Promise<Result<PartContent>> {
   if (part === 'metadata') {
     const isEncrypted = context.cipher !== undefined;
-    const server = layeredServerConfig(serverConfigLayers(image, context.config));
+    const server = effectiveConfig(context, image);
     return success({
       position: 0,
       entries: () => Promise.resolve(success(metadataEntries(image, server, isEncrypted))),

@@ -21,19 +21,21 @@ import {
   type BackupPart,
   type BackupVersion,
 } from '../format/backup-keys';
-import { encodeBackupObject, readBackupObject } from '../format/backup-object';
+import { writeBackupObject } from '../format/backup-object';
 import { storeFailure } from '../store-failure';
-import { BackupMetrics } from './backup-metrics';
+import type { BackupMetrics } from './backup-metrics';
 import { backupParts, partContent, partitionOf, partWriter, type PartContent } from './backup-parts';
 import { obsoleteBackups } from './obsolete-backups';
 
-/** How often the writer looks for changes that do not wait for the interval, and repeats what has failed. */
+/** How often the writer looks for changes that do not wait for a recovery point, and repeats what has failed. */
 const CHECK_INTERVAL_MS = 5_000;
 /**
  * The failures that normally end by themselves: a part is still loading, or a broker that was paused or restarted has
  * not learned yet that another one has become the writer.
  */
 const TRANSIENT_ERRORS: readonly ErrorName[] = ['COORDINATOR_LOAD_IN_PROGRESS', 'FENCED_LEADER_EPOCH'];
+/** The failures that only an operator can fix. A recovery point then has the last upload of the part. */
+const PERMANENT_ERRORS: readonly ErrorName[] = ['INVALID_UPDATE_VERSION', 'RECORD_LIST_TOO_LARGE'];
 /** A transient failure is reported when it has lasted for this many checks. */
 const TRANSIENT_CHECKS_MAX = 12;
 /** The delay before a part is uploaded again after the store has failed it twice. */
@@ -51,11 +53,10 @@ interface PartFailures {
 
 /** The last successful upload of a part. */
 interface Upload {
-  /** Changes when the part must be uploaded without waiting for the interval. */
+  /** Changes when the part must be uploaded without waiting for a recovery point. */
   readonly stamp: string;
   readonly position: number;
   /** When the store was last known to have the part's current content. */
-  readonly monotonicMs: number;
   readonly wallMs: number;
 }
 
@@ -73,9 +74,10 @@ interface Round {
 export class BackupWriter {
   readonly #intervalMs: number;
   readonly #schemasTopic: string;
-  readonly #metrics: BackupMetrics;
   readonly #uploads = new Map<BackupPart, Upload>();
   readonly #failures = new Map<BackupPart, PartFailures>();
+  /** The parts whose last attempt has failed, for any reason. They stay due. */
+  readonly #failedParts = new Set<BackupPart>();
   #isDeletionFailing = false;
   /** The total duration of the uploads so far. */
   #uploadsMs = 0;
@@ -84,6 +86,7 @@ export class BackupWriter {
   #metadataChanges = 0;
   #transientChecks = 0;
   #error = '';
+  #isRetriable = false;
   /** The keys of the pins of all parts, as of this broker's last listing. */
   #pins = new Set<string>();
   readonly #task: BackgroundTask;
@@ -91,16 +94,18 @@ export class BackupWriter {
   #round: Promise<void> = Promise.resolve();
   #nextForcedRound: Promise<void> | undefined;
 
-  constructor(private readonly context: BackupContext) {
+  constructor(
+    private readonly context: BackupContext,
+    private readonly metrics: BackupMetrics,
+  ) {
     this.#intervalMs = context.config.server.number('remote.log.backup.interval.ms');
     this.#schemasTopic = context.config.server.string('schema.registry.topic');
-    this.#metrics = new BackupMetrics(context.platform.meter, () => this.status);
     const run = (): Promise<void> => (this.#round = this.#round.then(() => this.#runPeriodicRound()));
     this.#task = new BackgroundTask(context.platform, { name: 'cluster-backup', run });
     context.signal.addEventListener('abort', () => this.#task.close());
   }
 
-  get status(): Omit<Plain<BackupStatus>, 'restoring'> {
+  get status(): Omit<Plain<BackupStatus>, 'restoring' | 'recoveryPointProblem'> {
     const parts = this.#ownParts();
     const times = parts.map((part) => this.#uploads.get(part)?.wallMs ?? -1);
     return {
@@ -109,7 +114,7 @@ export class BackupWriter {
       uploadsSchemas: parts.includes('schemas'),
       lastSuccessMs: times.length === 0 ? -1 : Math.floor(times.reduce((left, right) => Math.min(left, right))),
       error: this.#error,
-      suspendedReason: this.#suspendedReason() ?? '',
+      suspendedReason: this.suspendedReason() ?? '',
       encrypted: this.context.cipher !== undefined,
       intervalMs: this.#intervalMs,
       url: this.context.store.url,
@@ -124,13 +129,17 @@ export class BackupWriter {
     this.#image = image;
   }
 
-  /** Uploads everything that has changed, in a round that begins after this call. `status` then has the outcome. */
-  backUpNow(): Promise<void> {
+  /**
+   * Uploads everything that has changed, in a round that begins after this call. `status` then has the outcome. Resolves
+   * to whether a part has failed for a reason that a retry may remove.
+   */
+  async backUpNow(): Promise<boolean> {
     this.#nextForcedRound ??= this.#round = this.#round.then(() => {
       this.#nextForcedRound = undefined;
       return this.#runRound(true);
     });
-    return this.#nextForcedRound;
+    await this.#nextForcedRound;
+    return this.#isRetriable;
   }
 
   /** `uploadsMs` is how long the last round has uploaded, without its wait for the check of the store. */
@@ -146,7 +155,8 @@ export class BackupWriter {
     this.#schedule(this.#error === '' ? this.#uploadsMs - before : 0);
   }
 
-  #suspendedReason(): string | undefined {
+  /** Why this broker makes no backups; undefined if it makes them. */
+  suspendedReason(): string | undefined {
     const { restore } = this.#image;
     if (this.#intervalMs < 0) return 'remote.log.backup.interval.ms is -1.';
     // A backup of the empty or partly restored cluster would rank above the source's, and replace it.
@@ -165,7 +175,7 @@ export class BackupWriter {
 
   async #runRound(isForced: boolean): Promise<void> {
     const { platform, signal } = this.context;
-    const parts = this.#suspendedReason() === undefined ? this.#ownParts() : [];
+    const parts = this.suspendedReason() === undefined ? this.#ownParts() : [];
     for (const part of this.#uploads.keys()) if (!parts.includes(part)) this.#uploads.delete(part);
     for (const part of this.#failures.keys()) if (!parts.includes(part)) this.#failures.delete(part);
     const round: Round = { isForced, verified: [], storeFailures: 0 };
@@ -174,10 +184,14 @@ export class BackupWriter {
     if (this.#pins.size > 0) await (round.listing = this.#list());
     let transient: string | undefined;
     let error: string | undefined;
+    let isRetriable = false;
     for (const part of parts) {
       const outcome = await this.#backUpWithBackoff(part, round);
       if (signal.aborted) return;
+      this.#failedParts.delete(part);
       if (outcome.ok) continue;
+      this.#failedParts.add(part);
+      isRetriable ||= !PERMANENT_ERRORS.includes(outcome.error.code);
       if (TRANSIENT_ERRORS.includes(outcome.error.code)) transient = outcome.error.message;
       else error ??= outcome.error.message;
       if (round.storeFailures === STORE_FAILURES_MAX) break;
@@ -185,10 +199,11 @@ export class BackupWriter {
     if (round.verified.length > 0) await this.#deleteObsolete(round.verified);
     this.#transientChecks = transient === undefined ? 0 : this.#transientChecks + 1;
     error ??= isForced || this.#transientChecks > TRANSIENT_CHECKS_MAX ? transient : undefined;
-    if (error !== undefined) this.#metrics.errors.add(1);
+    if (error !== undefined) this.metrics.errors.add(1);
     if (error !== undefined && this.#error === '') platform.logger.warn('failed to upload backup', { error });
     if (error === undefined && this.#error !== '') platform.logger.info('uploading backups again');
     this.#error = error ?? '';
+    this.#isRetriable = isRetriable;
   }
 
   /** A part that the store keeps failing is neither sent again and again, nor does it hold the other parts back. */
@@ -213,15 +228,15 @@ export class BackupWriter {
     const image = this.#image;
     // A former leader must not write under the position of a newer image.
     const writer = partWriter(image, part, this.#schemasTopic);
-    if (writer.brokerId !== this.context.config.nodeId || this.#suspendedReason() !== undefined)
+    if (writer.brokerId !== this.context.config.nodeId || this.suspendedReason() !== undefined)
       return success(undefined);
     const generation = storeGeneration(image);
     const { origin } = writer;
     const stamp = `${generation} ${origin === undefined ? this.#metadataChanges : `${origin.topicId} ${origin.leaderEpoch}`}`;
-    const now = { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
+    const wallMs = clock.wallMs();
     const last = this.#uploads.get(part);
-    const isDue = round.isForced || last?.stamp !== stamp || now.monotonicMs - last.monotonicMs >= this.#intervalMs;
-    // Records refer to new schemas at once, so schemas do not wait for the interval.
+    const isDue = round.isForced || last?.stamp !== stamp || this.#failedParts.has(part);
+    // Records refer to new schemas at once, so schemas do not wait for a recovery point.
     if (!isDue && part !== 'schemas') return success(undefined);
     const content = await partContent(this.context, image, part);
     if (!content.ok) return failure('COORDINATOR_LOAD_IN_PROGRESS', content.error.message);
@@ -229,7 +244,7 @@ export class BackupWriter {
     if (part === 'metadata' || last?.stamp !== stamp || last.position !== position) {
       if (!(await (round.isOwner ??= this.context.ownership.checkAfterWait())))
         return failure('KAFKA_STORAGE_ERROR', this.context.ownership.lastError?.message ?? 'The broker is stopping.');
-      const version = { part, generation, ...image.provenance, position, timeMs: Math.floor(now.wallMs), origin };
+      const version = { part, generation, ...image.provenance, position, timeMs: Math.floor(wallMs), origin };
       const isContinued = part === 'metadata' || (last?.stamp === stamp && position >= last.position);
       const allowed = isContinued ? success(undefined) : await this.#checkNothingLost(version, round);
       const startMs = clock.monotonicMs();
@@ -238,7 +253,7 @@ export class BackupWriter {
       if (!uploaded.ok) return uploaded;
       round.verified.push(version);
     }
-    this.#uploads.set(part, { stamp, position, ...now });
+    this.#uploads.set(part, { stamp, position, wallMs });
     return success(undefined);
   }
 
@@ -289,21 +304,11 @@ export class BackupWriter {
   }
 
   async #upload(version: BackupVersion, content: PartContent): Promise<Result<void>> {
-    const { store, signal } = this.context;
-    const key = backupKey(version);
     const entries = await content.entries();
-    if (!entries.ok) return entries;
-    const body = await encodeBackupObject(this.context, key, entries.value);
-    if (!body.ok) return failure('RECORD_LIST_TOO_LARGE', body.error.message);
-    const written = await store.put(key, body.value, { signal });
-    if (!written.ok) return storeFailure(written.error);
-    this.#metrics.uploaded(version.part, body.value.sizeBytes);
-    // Some stores accept a corrupt upload, which would later push the intact ones out.
-    const stored = await readBackupObject(this.context, { store, key }, () => {});
-    if (stored.ok) return version.part === 'metadata' ? this.#checkNewest(version) : success(undefined);
-    const deleted = stored.error.kind === 'corrupt' ? await store.delete([key], signal) : undefined;
-    if (deleted?.ok !== false) return storeFailure(stored.error);
-    return storeFailure({ ...stored.error, message: `${stored.error.message} ${deleted.error.message}` });
+    const sizeBytes = entries.ok ? await writeBackupObject(this.context, backupKey(version), entries.value) : entries;
+    if (!sizeBytes.ok) return sizeBytes;
+    this.metrics.uploaded(version.part, sizeBytes.value);
+    return version.part === 'metadata' ? this.#checkNewest(version) : success(undefined);
   }
 
   /** Fails if a restore would not use the upload of the metadata that this broker has just written. */
@@ -347,7 +352,7 @@ export class BackupWriter {
   }
 }
 
-/** Whether topics, configs, quotas, users, ACLs or features have changed. Leaders and remote logs wait for the interval. */
+/** Whether topics, configs, quotas, users, ACLs or features have changed. Leaders and remote logs wait for a point. */
 function changesDefinitions(delta: MetadataDelta, before: MetadataImage, after: MetadataImage): boolean {
   if (delta.deletedTopics.size > 0 || before.partitionCount !== after.partitionCount) return true;
   return (['configs', 'clientQuotas', 'scramCredentials', 'acls', 'features'] as const).some((part) =>

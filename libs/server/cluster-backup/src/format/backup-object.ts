@@ -4,9 +4,11 @@
 // cannot be reordered or dropped, and an old upload cannot be presented as a new one.
 import { ByteReader, ByteWriter, crc32c, MalformedInput } from '@milena/bytes';
 import { UnsupportedMetadataRecord } from '@milena/metadata';
+import { failure, success, type Result } from '@milena/model';
 import { TimeSlicer, type ObjectBody, type ObjectStore } from '@milena/platform';
 import { corruptObject, type RemoteResult } from '@milena/remote-log';
 import type { BackupContext } from '../backup-context';
+import { storeFailure } from '../store-failure';
 
 /** "MLNB" in ASCII. */
 const MAGIC = 0x4d4c4e42;
@@ -55,6 +57,25 @@ export async function encodeBackupObject(
   }
   await endBlock(true);
   return { ok: true, value: { sizeBytes, next: () => Promise.resolve(pieces.shift()) } };
+}
+
+/** Writes the object `key` to the cluster's store, reads it back, and returns its size. */
+export async function writeBackupObject(
+  context: Context & Pick<BackupContext, 'store'>,
+  key: string,
+  entries: Iterable<Uint8Array>,
+): Promise<Result<number>> {
+  const { store, signal } = context;
+  const body = await encodeBackupObject(context, key, entries);
+  if (!body.ok) return failure('RECORD_LIST_TOO_LARGE', body.error.message);
+  const written = await store.put(key, body.value, { signal });
+  if (!written.ok) return storeFailure(written.error);
+  // Some stores accept a corrupt upload, which would later push the intact ones out.
+  const stored = await readBackupObject(context, { store, key }, () => {});
+  if (stored.ok) return success(body.value.sizeBytes);
+  const deleted = stored.error.kind === 'corrupt' ? await store.delete([key], signal) : undefined;
+  if (deleted?.ok !== false) return storeFailure(stored.error);
+  return storeFailure({ ...stored.error, message: `${stored.error.message} ${deleted.error.message}` });
 }
 
 function newBlock(): ByteWriter {

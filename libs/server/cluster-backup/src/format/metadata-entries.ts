@@ -112,6 +112,10 @@ export class MetadataBackup {
     return this.configs.get(configResourceKey(resource))?.entries ?? new Map();
   }
 
+  setConfig(resource: ConfigResource, entries: Map<string, string>): void {
+    this.configs.set(configResourceKey(resource), { resource, entries });
+  }
+
   /** Adds an entry of `metadataEntries`. Throws MalformedInput or UnsupportedMetadataRecord. */
   add(entry: Buffer): void {
     const record = decodeMetadataRecord(entry);

@@ -1,8 +1,9 @@
 import { failure, success, type Result } from '@milena/model';
 import { forEachConcurrently } from '@milena/platform';
-import { listObjects, partitionPrefix } from '@milena/remote-log';
+import { copySegment, listObjects, partitionPrefix, segmentKeys, type RemotePartition } from '@milena/remote-log';
 import { storeFailure } from '../store-failure';
-import { findRemoteLog, type FoundRemoteLog, type RemoteLogQuery } from './find-remote-log';
+import { findPointLog, type PointLogQuery } from './find-point-log';
+import type { FoundRemoteLog } from './find-remote-log';
 import type { RestorePass } from './restore-pass';
 
 const CONCURRENT_COPIES = 4;
@@ -15,14 +16,14 @@ const ATTEMPTS_MAX = 10;
  */
 export async function copyRemoteLog(
   pass: RestorePass,
-  query: RemoteLogQuery,
+  query: PointLogQuery,
   onCopied: () => void,
 ): Promise<Result<FoundRemoteLog>> {
   const { store, source, signal } = pass;
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
     const copies = await listObjects(pass, partitionPrefix(query.partition));
     if (!copies.ok) return storeFailure(copies.error);
-    const found = await findRemoteLog(query, signal);
+    const found = await findPointLog(query, signal);
     if (!found.ok) return storeFailure(found.error);
     const missing = [...found.value.objects].filter(([key, sizeBytes]) => copies.value.get(key) !== sizeBytes);
     let isOutdated = false;
@@ -39,4 +40,21 @@ export async function copyRemoteLog(
   }
   const prefix = `${source.url}/${partitionPrefix(query.partition)}`;
   return failure('KAFKA_STORAGE_ERROR', `The source deletes the objects below ${prefix} faster than they are copied.`);
+}
+
+/** Copies a remote log of this cluster's store to a topic with another id. The copy still needs its manifest. */
+export async function copyToTopic(
+  { store, signal }: RestorePass,
+  { source, partition }: { readonly source: RemotePartition; readonly partition: RemotePartition },
+  found: FoundRemoteLog,
+): Promise<Result<FoundRemoteLog>> {
+  const segments = found.segments.filter(({ endOffset }) => endOffset > found.state.startOffset);
+  const copied = await forEachConcurrently([...segments.entries()], CONCURRENT_COPIES, async ([at, segment]) => {
+    // The loss of such a segment has been reported, and accepted.
+    if (!segmentKeys(source, [segment]).every((key) => found.objects.has(key))) return success(undefined);
+    const copy = await copySegment({ store, partition, signal }, source, segment);
+    if (copy.ok) segments[at] = copy.value;
+    return copy.ok ? copy : storeFailure(copy.error);
+  });
+  return copied.ok ? success({ ...found, segments, needsManifest: segments.length > 0 }) : copied;
 }

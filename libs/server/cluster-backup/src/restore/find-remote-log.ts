@@ -53,6 +53,8 @@ export interface RemoteLogQuery {
   readonly store: ObjectStore;
   readonly partition: RemotePartition;
   readonly known: RemoteLogState | undefined;
+  /** If set, the objects of these kinds count only up to the manifest of `known`. */
+  readonly onlyKnown?: readonly ParsedKey['kind'][];
 }
 
 /**
@@ -64,7 +66,7 @@ export async function findRemoteLog(query: RemoteLogQuery, signal: AbortSignal):
   for (let attempt = 1, formerKeys = ''; ; attempt += 1) {
     const listing = await listObjects(access, partitionPrefix(query.partition));
     if (!listing.ok) return listing;
-    const found = await choose(access, query.known, listing.value);
+    const found = await choose(access, query, listing.value);
     if (!found.ok || found.value.losses.length === 0 || attempt === LISTINGS_MAX) return found;
     const keys = [...listing.value.keys()].join();
     if (keys === formerKeys) return found;
@@ -161,11 +163,12 @@ async function addNewerSegments(
 
 async function choose(
   access: RemoteAccess,
-  known: RemoteLogState | undefined,
+  { known, onlyKnown = [] }: RemoteLogQuery,
   listing: Listing,
 ): Promise<RemoteResult<FoundRemoteLog>> {
   const keys = [...listing.keys()].flatMap((key) => parseObjectKey(key) ?? []);
-  const possible = keys.filter((key) => !isAbandoned(key, known));
+  const isLater = ({ kind, name }: ParsedKey): boolean => onlyKnown.includes(kind) && name > (known?.manifest ?? '');
+  const possible = keys.filter((key) => !isAbandoned(key, known) && !isLater(key));
   // Retention and DeleteRecords can move the start without a new manifest.
   const knownStart = known?.startOffset ?? ZERO_OFFSET;
   const ofManifests = await chooseManifest(access, possible, listing);

@@ -4,13 +4,16 @@ import { parseObjectKey, partitionPrefix, TOPICS_PREFIX, type RemoteResult } fro
 import { storeFailure } from '../store-failure';
 import type { RestorePass } from './restore-pass';
 
-/** Returns the indexes of the partitions that have objects in the source, by topic id. */
-export async function listPartitions(pass: RestorePass): Promise<Result<ReadonlyMap<Uuid, ReadonlySet<number>>>> {
+/** Returns the indexes of the partitions that have objects below `prefix` in the source, by topic id. */
+export async function listPartitions(
+  pass: RestorePass,
+  prefix = TOPICS_PREFIX,
+): Promise<Result<ReadonlyMap<Uuid, ReadonlySet<number>>>> {
   const { source, signal, report } = pass;
   const partitions = new Map<Uuid, Set<number>>();
   for (let after: string | undefined; ;) {
     report.progress('Listing the topics that have objects', partitions.size);
-    const page: RemoteResult<ObjectPage> = await source.list(TOPICS_PREFIX, after, signal);
+    const page: RemoteResult<ObjectPage> = await source.list(prefix, after, signal);
     if (!page.ok) return storeFailure(page.error);
     for (const { key } of page.value.objects) {
       const parsed = parseObjectKey(key);

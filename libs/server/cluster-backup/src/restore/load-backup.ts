@@ -1,87 +1,137 @@
 import { OFFSETS_TOPIC } from '@milena/metadata';
-import { failure, success, type Result, type Uuid } from '@milena/model';
+import { failure, success, type Result } from '@milena/model';
+import { parsePointName } from '@milena/recovery-points';
 import { isObjectLost } from '@milena/remote-log';
-import {
-  backupKey,
-  highestGeneration,
-  listBackups,
-  newestFirst,
-  type BackupListing,
-  type BackupVersion,
-} from '../format/backup-keys';
+import { backupKey, highestGeneration, listBackups, parseBackupKey, type BackupListing } from '../format/backup-keys';
 import { readBackupObject } from '../format/backup-object';
 import { MetadataBackup } from '../format/metadata-entries';
-import { decodeOffsetEntry } from '../format/offset-entries';
+import { listPoints, POINTS_PREFIX, pointTimeMs } from '../format/point-keys';
+import { RecoveryPoint } from '../format/recovery-point';
 import { decodeSchemaEntry } from '../format/schema-entries';
 import { storeFailure } from '../store-failure';
 import type { RestorePass } from './restore-pass';
 
-/** The newest intact upload of each part of a backup. */
-export interface LoadedBackup {
+/** What a restore takes topics from. */
+export interface TopicsBackup {
   readonly metadata: MetadataBackup;
   /** When the metadata was uploaded. */
   readonly timeMs: number;
+  /** Undefined if the backup has no recovery point. */
+  readonly point: RecoveryPoint | undefined;
+}
+
+/** A recovery point, with the newest intact uploads of the metadata and the schemas. */
+export interface LoadedBackup extends TopicsBackup {
   /** The highest generation of any upload in the store. */
   readonly generation: number;
-  /** Entries of `offsetEntries`, by topic id. They stay encoded, which takes a fifth of the memory. */
-  readonly offsets: ReadonlyMap<Uuid, readonly Buffer[]>;
-  /** The times of the uploads that `offsets` has entries from, the oldest first. */
-  readonly offsetsTimesMs: readonly number[];
   /** Undefined if the source had no schemas topic. */
   readonly schemas: { readonly key: string; readonly timeMs: number; readonly recordCount: number } | undefined;
 }
 
-/** Reads the source's backup. A newer upload that is corrupt is reported as data loss. */
-export async function loadBackup(pass: RestorePass): Promise<Result<LoadedBackup>> {
-  const { source, cipher, report } = pass;
+/**
+ * Reads the source's backup. A newer upload that is corrupt is reported as data loss. `resumedPoint` is the point with
+ * which an earlier attempt has begun: topics of an older point would lack records for the offsets of a newer one.
+ */
+export async function loadBackup(pass: RestorePass, resumedPoint?: string): Promise<Result<LoadedBackup>> {
+  const { source, report, signal } = pass;
   report.progress('Reading the backup');
-  const listed = await listBackups(source, pass.signal);
+  const names = await listPoints(source, signal);
+  if (!names.ok) return storeFailure(names.error);
+  const listed = await listBackups(source, signal);
   if (!listed.ok) return storeFailure(listed.error);
   const listing = listed.value;
-  if (!listing.has('metadata'))
+  if (!listing.has('metadata') && names.value.length === 0)
     return failure('RESOURCE_NOT_FOUND', `${source.url} has no backup. Check remote.log.restore.url.`);
-  const newest = await readNewest(pass, listing.get('metadata'), () => new MetadataBackup(cipher !== undefined));
-  if (!newest.ok) return newest;
-  if (newest.value === undefined)
-    return failure(
-      'CORRUPT_MESSAGE',
-      `${source.url} has no backup of the metadata that this cluster can read. Check that remote.log.backup.encryption.key is the source's key.`,
-    );
-  const { content: metadata, version } = newest.value;
-  const offsets = await loadOffsets(pass, listing);
-  if (!offsets.ok) return offsets;
-  const schemas = await readNewest(pass, listing.get('schemas'), () => new SchemasUpload());
+  const point = await loadPoint(pass, names.value, resumedPoint);
+  const topics = point.ok ? await loadMetadata(pass, listing, point.value) : point;
+  if (!topics.ok) return topics;
+  const schemas = await readNewest(pass, keysOf(listing, 'schemas'), () => new SchemasUpload());
   if (!schemas.ok) return schemas;
-  report.warnAbout(missingParts(pass, listing, metadata), 'The source had not uploaded these parts of its backup');
-  const superseded = [...listing.values()].flatMap((versions) => versions.slice(1).filter(({ isPinned }) => isPinned));
-  report.warnAbout(
-    superseded.map(backupKey),
-    'The source has lost offsets or schemas, and may have issued schema ids again. The restore uses the newest uploads, not these pinned ones from before the loss',
-  );
+  const generation = Math.max(highestGeneration(listing), parsePointName(names.value.at(-1) ?? '')?.generation ?? 0);
+  warnOfMissingParts(pass, listing, { ...topics.value, generation });
+  const { key, content } = schemas.value ?? {};
   return success({
-    metadata,
-    timeMs: version.timeMs,
-    generation: highestGeneration(listing),
-    ...offsets.value,
-    schemas: schemas.value && {
-      key: backupKey(schemas.value.version),
-      timeMs: schemas.value.version.timeMs,
-      recordCount: schemas.value.content.recordCount,
-    },
+    ...topics.value,
+    generation,
+    schemas:
+      key === undefined
+        ? undefined
+        : { key, timeMs: parseBackupKey(key)?.timeMs ?? 0, recordCount: content?.recordCount ?? 0 },
   });
 }
 
-/** Reads the first of `versions` that is intact into a new `create()`. Returns undefined if none is. */
-async function readNewest<Content extends { add(entry: Buffer): void }>(
+/** Reads the newest intact point of `names` that the request allows. Fails if it asks for one that does not exist. */
+export async function loadPoint(
   pass: RestorePass,
-  versions: readonly BackupVersion[] = [],
-  create: () => Content,
-): Promise<Result<{ readonly content: Content; readonly version: BackupVersion } | undefined>> {
-  for (const version of versions) {
-    const content = create();
-    const object = { store: pass.source, key: backupKey(version) };
-    const read = await readBackupObject(pass, object, (entry) => content.add(entry));
-    if (read.ok) return success({ content, version });
+  names: readonly string[],
+  resumedPoint?: string,
+): Promise<Result<RecoveryPoint | undefined>> {
+  const { request, cipher } = pass;
+  const allowed = names.filter((name) => request.asOfMs === 0 || pointTimeMs(name) <= request.asOfMs);
+  const candidates = resumedPoint === undefined ? allowed : allowed.filter((name) => name === resumedPoint);
+  const keys = candidates.map((name) => POINTS_PREFIX + name).reverse();
+  const read = await readNewest(
+    pass,
+    keys,
+    (key) => new RecoveryPoint(key.slice(POINTS_PREFIX.length), cipher !== undefined),
+  );
+  if (!read.ok) return read;
+  if (read.value !== undefined || (request.asOfMs === 0 && !resumedPoint)) return success(read.value?.content);
+  const timeOf = (name: string | undefined): string => new Date(pointTimeMs(name)).toISOString();
+  if (resumedPoint !== undefined) {
+    const begun =
+      resumedPoint === '' ? 'without a recovery point' : `with the recovery point of ${timeOf(resumedPoint)}`;
+    return failure(
+      'POLICY_VIOLATION',
+      `The restore has begun ${begun}, and can continue with no other. Format the cluster again.`,
+    );
+  }
+  const oldest = names.length === 0 ? 'It has none at all.' : `The oldest is that of ${timeOf(names[0])}.`;
+  return failure(
+    'RESOURCE_NOT_FOUND',
+    `The backup has no readable recovery point up to ${new Date(request.asOfMs).toISOString()}. ${oldest}`,
+  );
+}
+
+/** Unless the point is wanted exactly, later changes count: a user that was removed since must not come back. */
+async function loadMetadata(
+  pass: RestorePass,
+  listing: BackupListing,
+  point: RecoveryPoint | undefined,
+): Promise<Result<TopicsBackup>> {
+  const { source, cipher, request } = pass;
+  const { generation = -1, timeMs = 0 } = parsePointName(point?.name ?? '') ?? {};
+  const later = (listing.get('metadata') ?? []).filter(
+    (version) =>
+      request.asOfMs === 0 &&
+      (version.generation - generation || version.offset - (point?.header.metadataOffset ?? 0)) > 0,
+  );
+  const newest = await readNewest(pass, later.map(backupKey), () => new MetadataBackup(cipher !== undefined));
+  if (!newest.ok) return newest;
+  if (newest.value !== undefined)
+    return success({ metadata: newest.value.content, timeMs: parseBackupKey(newest.value.key)?.timeMs ?? 0, point });
+  if (point !== undefined) return success({ metadata: point.metadata, timeMs, point });
+  return failure(
+    'CORRUPT_MESSAGE',
+    `${source.url} has no backup of the metadata that this cluster can read. Check that remote.log.backup.encryption.key is the source's key.`,
+  );
+}
+
+/** Returns the keys of the uploads of a part, the newest first. */
+export function keysOf(listing: BackupListing, part: 'metadata' | 'schemas'): readonly string[] {
+  return listing.get(part)?.map(backupKey) ?? [];
+}
+
+/** Reads the first of `keys` that is intact into a new `create()`. Returns undefined if none is. */
+export async function readNewest<Content extends { add(entry: Buffer): void }>(
+  pass: RestorePass,
+  keys: readonly string[],
+  create: (key: string) => Content,
+): Promise<Result<{ readonly content: Content; readonly key: string } | undefined>> {
+  for (const key of keys) {
+    const content = create(key);
+    const read = await readBackupObject(pass, { store: pass.source, key }, (entry) => content.add(entry));
+    if (read.ok) return success({ content, key });
     if (read.error.kind === 'rejected') return failure('INVALID_CONFIG', read.error.message);
     if (!isObjectLost(read.error)) return storeFailure(read.error);
     pass.report.warn(`${read.error.message} An older upload is used if there is one.`, { dataLoss: true });
@@ -99,53 +149,30 @@ class SchemasUpload {
   }
 }
 
-/** The entries of one upload of offsets. */
-class OffsetsUpload {
-  readonly entries: { readonly groupId: string; readonly topicId: Uuid; readonly bytes: Buffer }[] = [];
-
-  add(bytes: Buffer): void {
-    const { groupId, topicId } = decodeOffsetEntry(bytes);
-    this.entries.push({ groupId, topicId, bytes });
-  }
-}
-
-async function loadOffsets(
-  pass: RestorePass,
+function warnOfMissingParts(
+  { report, config, request }: RestorePass,
   listing: BackupListing,
-): Promise<Result<Pick<LoadedBackup, 'offsets' | 'offsetsTimesMs'>>> {
-  const parts = [...listing].flatMap(([part, versions]) =>
-    part.startsWith('offsets/') && versions[0] !== undefined ? [{ newest: versions[0], versions }] : [],
+  { metadata, point, generation }: TopicsBackup & { readonly generation: number },
+): void {
+  const lost = (message: string): void => report.warn(message, { dataLoss: true });
+  const has = (name: string): boolean => [...metadata.topics.values()].some((topic) => topic.name === name);
+  if (point === undefined) {
+    const message = 'The backup has no recovery point, so it has no group offsets and no records of compacted topics.';
+    report.warn(message, { dataLoss: has(OFFSETS_TOPIC) });
+  } else if (request.asOfMs === 0 && parsePointName(point.name)?.generation !== generation)
+    lost(
+      'The source has made no recovery point since its own restore or take-over. The point from before that is used.',
+    );
+  if (!listing.has('metadata'))
+    lost('The uploads of the metadata are missing, so changes after the recovery point are lost.');
+  const [schemasKey = ''] = keysOf(listing, 'schemas');
+  if (schemasKey < (point?.header.schemasKey ?? ''))
+    lost(`The upload of the schemas ${point?.header.schemasKey} is missing.`);
+  else if (schemasKey === '' && has(config.server.string('schema.registry.topic')))
+    report.warn('The source had not uploaded its schemas.');
+  const superseded = (listing.get('schemas') ?? []).slice(1).filter(({ isPinned }) => isPinned);
+  report.warnAbout(
+    superseded.map(backupKey),
+    'The source has lost schemas, and may have issued their ids again. The restore uses the newest upload, not these pinned ones from before the loss',
   );
-  // Soon after a restore, a group can be in the source's upload of one partition and in the successor's of another.
-  parts.sort((left, right) => newestFirst(left.newest, right.newest));
-  const partOfGroup = new Map<string, number>();
-  const byTopic = new Map<Uuid, Buffer[]>();
-  const shareGroups: string[] = [];
-  const timesMs = new Set<number>();
-  for (const [index, { versions }] of parts.entries()) {
-    const upload = await readNewest(pass, versions, () => new OffsetsUpload());
-    if (!upload.ok) return upload;
-    if (upload.value === undefined) continue;
-    for (const { groupId, topicId, bytes } of upload.value.content.entries) {
-      if ((partOfGroup.get(groupId) ?? index) !== index) continue;
-      partOfGroup.set(groupId, index);
-      if (topicId === '') shareGroups.push(groupId);
-      else timesMs.add(upload.value.version.timeMs);
-      const ofTopic = byTopic.get(topicId) ?? [];
-      ofTopic.push(bytes);
-      byTopic.set(topicId, ofTopic);
-    }
-  }
-  const advice = 'Share groups are not restored. Set the start offsets of these before their consumers start';
-  pass.report.warnAbout(shareGroups, advice);
-  return success({ offsets: byTopic, offsetsTimesMs: [...timesMs].sort((left, right) => left - right) });
-}
-
-function missingParts({ config }: RestorePass, listing: BackupListing, metadata: MetadataBackup): readonly string[] {
-  return [...metadata.topics.values()].flatMap(({ name, partitionCount }) => {
-    if (name === config.server.string('schema.registry.topic')) return listing.has('schemas') ? [] : ['schemas'];
-    if (name !== OFFSETS_TOPIC) return [];
-    const parts = Array.from({ length: partitionCount }, (_, index) => `offsets/${index}` as const);
-    return parts.filter((part) => !listing.has(part));
-  });
 }

@@ -2,9 +2,10 @@ import { brokerBackupRpcs, type Plain } from '@milena/cluster-protocol';
 import { clampCommittedOffset, errorInfo, failure, success, type RemoteLogState, type Result } from '@milena/model';
 import { forEachConcurrently, TimeSlicer } from '@milena/platform';
 import type { GroupTopicOffsets, RestoreOffsetsResponse } from '@milena/proto/broker/broker_backup';
+import { backupRange } from '@milena/recovery-points';
 import type { BackupContext } from '../backup-context';
 import { decodeOffsetEntry } from '../format/offset-entries';
-import type { LoadedBackup } from './load-backup';
+import type { RecoveryPoint } from '../format/recovery-point';
 import type { PlannedTopic } from './plan-topics';
 import { callLeader, type RestorePass } from './restore-pass';
 
@@ -14,17 +15,20 @@ const CONCURRENT_CALLS = 16;
 
 interface TopicLogs {
   readonly topic: PlannedTopic;
-  readonly remoteLogs: ReadonlyMap<number, RemoteLogState>;
+  /** The restored offsets, by partition index. */
+  readonly ranges: ReadonlyMap<number, Pick<RemoteLogState, 'startOffset' | 'endOffset'>>;
 }
 
-/** Commits the offsets of a backup, clamped to the records that are restored. */
+/** Commits the offsets of a recovery point, clamped to the records that are restored. */
 export class OffsetRestorer {
   readonly groups = new Set<string>();
   clampedCount = 0;
+  /** The groups with an offset below the restored records of a protected topic. */
+  readonly skippingGroups = new Set<string>();
 
   constructor(
     private readonly pass: RestorePass,
-    private readonly entries: LoadedBackup['offsets'],
+    private readonly point: RecoveryPoint | undefined,
   ) {}
 
   /** Commits the offsets of all groups in these topics, which need not exist yet. */
@@ -32,7 +36,7 @@ export class OffsetRestorer {
     const slicer = new TimeSlicer(this.pass.platform);
     const round: Plain<GroupTopicOffsets>[] = [];
     for (const logs of topics) {
-      for (const entry of this.entries.get(logs.topic.id) ?? []) {
+      for (const entry of this.point?.offsets.get(logs.topic.sourceId) ?? []) {
         round.push(this.#clamped(entry, logs));
         if (slicer.isDue()) await slicer.pause();
         if (round.length < ENTRIES_PER_ROUND) continue;
@@ -43,15 +47,18 @@ export class OffsetRestorer {
     return this.#commit(round);
   }
 
-  #clamped(entry: Buffer, { topic, remoteLogs }: TopicLogs): Plain<GroupTopicOffsets> {
+  #clamped(entry: Buffer, { topic, ranges }: TopicLogs): Plain<GroupTopicOffsets> {
     const { groupId, partitions } = decodeOffsetEntry(entry);
     this.groups.add(groupId);
     const clamped = partitions
       .filter(({ index }) => index < topic.partitionCount)
       .map((committed) => {
-        const { startOffset = 0, endOffset = 0 } = remoteLogs.get(committed.index) ?? {};
+        const { startOffset = 0, endOffset = 0 } = ranges.get(committed.index) ?? {};
         const restored = clampCommittedOffset(committed, { logStartOffset: startOffset, highWatermark: endOffset });
         if (restored.offset !== committed.offset) this.clampedCount += 1;
+        const backup = topic.backups.get(committed.index);
+        if (backup !== undefined && startOffset > Math.max(committed.offset, backupRange(backup).startOffset))
+          this.skippingGroups.add(groupId);
         return { index: committed.index, ...restored };
       });
     return { groupId, topic: topic.name, partitions: clamped };
@@ -59,9 +66,15 @@ export class OffsetRestorer {
 
   #commit(offsets: readonly Plain<GroupTopicOffsets>[]): Promise<Result<void>> {
     const { pass } = this;
-    return forEachConcurrently(pass.isDryRun ? [] : offsets, CONCURRENT_CALLS, (each) =>
-      callLeader(pass, () => pass.groups.locate(each.groupId), brokerBackupRpcs.restoreOffsets, { offsets: each }),
-    );
+    return forEachConcurrently(pass.isDryRun ? [] : offsets, CONCURRENT_CALLS, async (each) => {
+      const locate = () => pass.groups.locate(each.groupId);
+      const committed = await callLeader(pass, locate, brokerBackupRpcs.restoreOffsets, { offsets: each });
+      if (committed.ok || committed.error.code !== 'POLICY_VIOLATION' || pass.request.topic === '') return committed;
+      // A running cluster has running consumers, which must not keep a deleted topic from coming back.
+      this.groups.delete(each.groupId);
+      pass.report.warn(`${committed.error.message} Its consumers continue where they are, or by auto.offset.reset.`);
+      return success(undefined);
+    });
   }
 }
 
@@ -74,7 +87,7 @@ export async function commitRestoredOffsets(
   const error = await groups.commitWithoutMember(groupId, [{ topic, partitions: offsets }]);
   if (error === 'NONE') return success({ rejection: '' });
   const { retriable, text } = errorInfo(error);
-  const reason = error === 'NON_EMPTY_GROUP' ? 'It has members. Stop them, and repeat the restore.' : text;
+  const reason = error === 'NON_EMPTY_GROUP' ? 'It has members.' : text;
   const message = `Cannot restore the offsets of group '${groupId}'. ${reason}`;
   return retriable ? failure(error, message) : success({ rejection: message });
 }

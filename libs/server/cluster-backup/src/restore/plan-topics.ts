@@ -1,90 +1,136 @@
-import { layeredServerConfig, resolveTopicConfig } from '@milena/config-schema';
-import { isInternalTopic } from '@milena/metadata';
-import { failure, hasRemoteRecords, success, type Result } from '@milena/model';
+import { layeredServerConfig, resolveTopicConfig, type ServerConfig } from '@milena/config-schema';
+import { isInternalTopic, type MetadataImage } from '@milena/metadata';
+import { failure, hasRemoteRecords, success, type Result, type Uuid } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
+import { backupRange, type PartitionBackup } from '@milena/recovery-points';
 import { TOPIC_DEFAULTS, topicDefaults, type BackupTopic, type MetadataBackup } from '../format/metadata-entries';
 import { listPartitions } from './list-partitions';
+import type { TopicsBackup } from './load-backup';
 import type { RestorePass } from './restore-pass';
 import { namesText } from './restore-report';
 import { restorableConfig } from './restore-settings';
 
-/** A topic of the backup, with what the listing adds to it. */
+/** The config with which a compacted topic is created, until all its records are restored. */
+export const RESTORING_KEY = 'remote.log.restore.in.progress';
+
+/** A topic of the backup, with what the recovery point and the listing add to it. */
 export interface PlannedTopic extends Readonly<BackupTopic> {
+  /** The id under which the backup has the topic. Only a restore into the running cluster gives it another `id`. */
+  readonly sourceId: Uuid;
   readonly configs: ReadonlyMap<string, string>;
-  readonly isTiered: boolean;
+  /** Where the records come from. */
+  readonly kind: PartitionBackup['kind'] | 'empty';
   /** The effective `retention.ms` in this cluster. */
   readonly retentionMs: number;
-  /** The partitions that have objects, or had a remote log at the time of the backup, in ascending order. */
-  readonly remotePartitions: readonly number[];
+  /** What the recovery point has, by partition index. Empty if the topic was not protected. */
+  readonly backups: ReadonlyMap<number, PartitionBackup>;
+  /** The partitions that have a backup, a remote log or objects, in ascending order. */
+  readonly storedPartitions: readonly number[];
 }
 
-/** Returns the topics to restore, by name. Fails if this cluster has another topic with one of their names. */
-export async function planTopics(pass: RestorePass, backup: MetadataBackup): Promise<Result<readonly PlannedTopic[]>> {
-  const { config, report, request } = pass;
+/** Plans topics of one backup. `warn` reports what their plans have changed. */
+export class TopicPlanner {
+  readonly #server: ServerConfig;
+  /** The source's topic defaults that this cluster lacks. */
+  readonly #inherited: readonly (readonly [string, string])[];
+  readonly #changed: string[] = [];
+
+  constructor(
+    private readonly pass: RestorePass,
+    private readonly backup: TopicsBackup,
+  ) {
+    const defaults = { type: 'BROKER', name: '' } as const;
+    // A running cluster does not get the cluster-wide configs of the backup.
+    const restored = pass.request.topic === '' ? backup.metadata.config(defaults) : [];
+    const cluster = new Map([...restored, ...pass.image().config(defaults)]);
+    this.#server = layeredServerConfig({ server: pass.config.server, cluster, broker: new Map() });
+    const own = topicDefaults(this.#server);
+    this.#inherited = [...restorableConfig(backup.metadata.config(TOPIC_DEFAULTS))].filter(
+      ([key, text]) => own.has(key) && own.get(key) !== text,
+    );
+  }
+
+  /** `listed` has the indexes of the partitions with objects below `topics/`. */
+  plan(topic: BackupTopic, listed: ReadonlySet<number> = new Set()): PlannedTopic {
+    const { request } = this.pass;
+    const configs = restorableConfig(this.backup.metadata.config({ type: 'TOPIC', name: topic.name }));
+    configs.delete(RESTORING_KEY);
+    const backups = this.backup.point?.partitions.get(topic.id) ?? new Map<number, PartitionBackup>();
+    const [first] = backups.values();
+    const isEnabled = resolveTopicConfig(configs, this.#server).boolean('remote.storage.enable');
+    const ranges = [...topic.remoteLogs.values(), ...Array.from(backups.values(), backupRange)];
+    const isTiered = first?.kind !== 'compacted' && (isEnabled || (listed.size > 0 && ranges.some(hasRemoteRecords)));
+    if (isTiered !== isEnabled) {
+      this.#changed.push(topic.name);
+      configs.set('remote.storage.enable', `${isTiered}`);
+      if (isTiered && configs.has('cleanup.policy'))
+        configs.set('cleanup.policy', withoutCompaction(configs.get('cleanup.policy')));
+    }
+    for (const [key, text] of this.#inherited) {
+      // A tiered topic does not inherit compaction.
+      const isPolicy = isTiered && key === 'cleanup.policy';
+      if (!configs.has(key)) configs.set(key, isPolicy ? withoutCompaction(text) : text);
+    }
+    const kind = isTiered ? 'tiered' : first?.kind === 'compacted' ? 'compacted' : 'empty';
+    if (kind !== 'empty' && request.unlimitedRetention) configs.set('retention.ms', '-1').set('retention.bytes', '-1');
+    // Partitions may have been added after the last backup.
+    const added = isTiered ? [...listed].filter((index) => request.asOfMs === 0 || index < topic.partitionCount) : [];
+    const stored = kind === 'empty' ? [] : [...added, ...backups.keys(), ...(isTiered ? topic.remoteLogs.keys() : [])];
+    const storedPartitions = [...new Set(stored)].sort((left, right) => left - right);
+    const partitionCount = Math.max(topic.partitionCount, (storedPartitions.at(-1) ?? 0) + 1);
+    const retentionMs = resolveTopicConfig(configs, this.#server).number('retention.ms');
+    return { ...topic, sourceId: topic.id, partitionCount, configs, kind, retentionMs, backups, storedPartitions };
+  }
+
+  warn(): void {
+    const { report } = this.pass;
+    report.warnAbout(
+      this.#inherited.map(([key, text]) => `${key}=${text}`),
+      "The source's brokers had other topic defaults than this cluster's. Each topic that inherited one gets it as its own config",
+    );
+    report.warnAbout(
+      this.#changed,
+      'Tiering was turned on or off for these topics. They are restored with the former setting, under which the backup has their records',
+    );
+  }
+}
+
+/** Returns the topics of a backup, by name. */
+export async function planTopics(pass: RestorePass, backup: TopicsBackup): Promise<Result<readonly PlannedTopic[]>> {
   const withObjects = await listPartitions(pass);
   if (!withObjects.ok) return withObjects;
-  const image = pass.image();
-  const defaults = { type: 'BROKER', name: '' } as const;
-  const cluster = new Map([...backup.config(defaults), ...image.config(defaults)]);
-  const server = layeredServerConfig({ server: config.server, cluster, broker: new Map() });
-  const own = topicDefaults(server);
-  const inherited = [...restorableConfig(backup.config(TOPIC_DEFAULTS))].filter(
-    ([key, text]) => own.has(key) && own.get(key) !== text,
-  );
+  const planner = new TopicPlanner(pass, backup);
   const topics: PlannedTopic[] = [];
-  const conflicts: string[] = [];
-  const untiered: string[] = [];
-  const retained: string[] = [];
   const slicer = new TimeSlicer(pass.platform);
-  for (const topic of backup.topics.values()) {
-    const { name, id } = topic;
+  for (const topic of backup.metadata.topics.values()) {
     if (slicer.isDue()) await slicer.pause();
-    if (isInternalTopic(name) || name === config.server.string('schema.registry.topic')) continue;
+    if (isInternalTopic(topic.name) || topic.name === pass.config.server.string('schema.registry.topic')) continue;
+    topics.push(planner.plan(topic, withObjects.value.get(topic.id)));
+  }
+  if (!pass.request.verify) {
+    planner.warn();
+    const untiered = topics.flatMap(({ id, name, kind }) =>
+      kind !== 'tiered' && withObjects.value.has(id) ? [name] : [],
+    );
+    warnOfOtherObjects(pass, backup.metadata, { topicIds: [...withObjects.value.keys()], untiered });
+  }
+  return success(topics.sort((left, right) => (left.name < right.name ? -1 : 1)));
+}
+
+/** Fails if this cluster is the source of the backup, or has another topic with the name of one of its topics. */
+export function checkTopicNames(image: MetadataImage, topics: readonly PlannedTopic[]): Result<void> {
+  const conflicts: string[] = [];
+  for (const { name, id } of topics) {
     const existing = image.topicByName(name);
     if (existing?.id === id && image.restore === undefined) {
       const message = `This cluster is the source of the backup, or a copy of it: it has the same topic '${name}'. Do not delete the topic, whose objects the backup needs. Restore into a newly formatted cluster.`;
       return failure('POLICY_VIOLATION', message);
     }
     if (existing !== undefined && existing.id !== id) conflicts.push(name);
-    const configs = restorableConfig(backup.config({ type: 'TOPIC', name }));
-    const isEnabled = resolveTopicConfig(configs, server).boolean('remote.storage.enable');
-    const isRetained = !isEnabled && withObjects.value.has(id) && [...topic.remoteLogs.values()].some(hasRemoteRecords);
-    if (isRetained) {
-      retained.push(name);
-      configs.set('remote.storage.enable', 'true');
-      if (configs.has('cleanup.policy'))
-        configs.set('cleanup.policy', withoutCompaction(configs.get('cleanup.policy')));
-    }
-    const isTiered = isEnabled || isRetained;
-    for (const [key, text] of inherited) {
-      // A tiered topic does not inherit compaction.
-      const isPolicy = isTiered && key === 'cleanup.policy';
-      if (!configs.has(key)) configs.set(key, isPolicy ? withoutCompaction(text) : text);
-    }
-    if (isTiered && request.unlimitedRetention) configs.set('retention.ms', '-1').set('retention.bytes', '-1');
-    const listed = withObjects.value.get(id) ?? [];
-    if (!isTiered && withObjects.value.has(id)) untiered.push(name);
-    const remotePartitions = isTiered ? [...new Set([...listed, ...topic.remoteLogs.keys()])] : [];
-    remotePartitions.sort((left, right) => left - right);
-    // Partitions may have been added after the last backup.
-    const partitionCount = Math.max(topic.partitionCount, (remotePartitions.at(-1) ?? 0) + 1);
-    const retentionMs = resolveTopicConfig(configs, server).number('retention.ms');
-    topics.push({ ...topic, partitionCount, configs, isTiered, retentionMs, remotePartitions });
   }
-  if (conflicts.length > 0) {
-    const message = `This cluster already has topics with names from the backup: ${namesText(conflicts)}. Delete them, and keep clients away until the restore is complete.`;
-    return failure('POLICY_VIOLATION', message);
-  }
-  report.warnAbout(
-    inherited.map(([key, text]) => `${key}=${text}`),
-    "The source's brokers had other topic defaults than this cluster's. Each topic that inherited one gets it as its own config",
-  );
-  report.warnAbout(
-    retained,
-    'Tiering was turned off for these topics, but their remote logs had stayed. They are restored as tiered, without compaction',
-  );
-  warnOfOtherObjects(pass, backup, { topicIds: [...withObjects.value.keys()], untiered });
-  return success(topics.sort((left, right) => (left.name < right.name ? -1 : 1)));
+  if (conflicts.length === 0) return success(undefined);
+  const message = `This cluster already has topics with names from the backup: ${namesText(conflicts)}. Delete them, and keep clients away until the restore is complete.`;
+  return failure('POLICY_VIOLATION', message);
 }
 
 function withoutCompaction(cleanupPolicy = ''): string {

@@ -46,7 +46,7 @@ async function createSchemasTopic(pass: RestorePass, { metadata }: LoadedBackup,
     configs: restorableConfig(metadata.config({ type: 'TOPIC', name })).set('cleanup.policy', 'compact'),
     remoteLogs: new Map(),
   };
-  const response = await change(pass, restoreTopicsRpc, { topics: [topic], validateOnly: false });
+  const response = await change(pass, restoreTopicsRpc, { topics: [topic], hasNewIds: false, validateOnly: false });
   return response.ok ? response.value.result : response;
 }
 

@@ -3,6 +3,7 @@ import { remoteStorageBroker, type MetadataImage } from '@milena/metadata';
 import { invariant, type Uuid } from '@milena/model';
 import type { ObjectStore, Platform } from '@milena/platform';
 import { parseMarkerKey, parseObjectKey, topicPrefix } from '@milena/remote-log';
+import type { BackupHolds } from '../backup-holds';
 import { FailureStreak } from '../failure-streak';
 import type { LastError } from '../remote-log-status';
 import type { StoreOwnership } from '../store/store-ownership';
@@ -17,6 +18,7 @@ export interface DeletedTopicsOptions {
   readonly store: ObjectStore;
   readonly ownership: Pick<StoreOwnership, 'mayWrite' | 'check'>;
   readonly controller: Pick<RemoteLogClient, 'removeTombstone'>;
+  readonly backup: Pick<BackupHolds, 'holdsDeletedTopic'>;
   readonly image: () => MetadataImage;
   /** The metadata offset that every broker with tiered storage is known to have applied; -1 if unknown. */
   readonly tieredBrokersMetadataOffset: () => number;
@@ -36,9 +38,10 @@ interface Deletion {
 }
 
 /**
- * Deletes the objects of the topics that have a tombstone in the metadata image, if this broker has that role. A broker
- * whose metadata is behind goes on uploading, whether it is fenced or not. So a tombstone is removed only after a listing
- * that found nothing, made at least `delayMs` after every broker had applied it and after the last deletion of objects.
+ * Deletes the objects of the topics that have a tombstone in the metadata image and that the backup has released, if
+ * this broker has that role. A broker whose metadata is behind goes on uploading, whether it is fenced or not. So a
+ * tombstone is removed only after a listing that found nothing, made at least `delayMs` after every broker had applied
+ * it and after the last deletion of objects.
  */
 export class DeletedTopics {
   readonly #deletions = new Map<Uuid, Deletion>();
@@ -56,8 +59,9 @@ export class DeletedTopics {
   /** Takes the next step for each deleted topic, unless an earlier call is still running. */
   async deleteDue(): Promise<void> {
     if (this.#isRunning) return;
-    const { image, nodeId, ownership, platform } = this.options;
-    const tombstones = new Map(remoteStorageBroker(image()) === nodeId ? image().remoteTombstones : []);
+    const { image, nodeId, ownership, platform, backup } = this.options;
+    const own = remoteStorageBroker(image()) === nodeId ? [...image().remoteTombstones] : [];
+    const tombstones = new Map(own.filter(([topicId]) => !backup.holdsDeletedTopic(topicId)));
     for (const topicId of this.#deletions.keys()) if (!tombstones.has(topicId)) this.#deletions.delete(topicId);
     // A tombstone waits for the end of a pause. Only a restore in progress needs it gone, to restore the topic again.
     const isWaiting = image().remoteStorage?.isRetentionPaused === true && image().restore?.isComplete !== false;

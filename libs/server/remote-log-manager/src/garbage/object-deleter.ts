@@ -1,4 +1,5 @@
 import { OBJECT_KEYS_MAX, type Clock, type ObjectStore } from '@milena/platform';
+import type { BackupHolds } from '../backup-holds';
 import type { StoreOwnership } from '../store/store-ownership';
 import { deleteObjects } from './delete-objects';
 
@@ -18,12 +19,16 @@ export interface ObjectDeleterOptions {
   readonly ownership: Pick<StoreOwnership, 'mayWrite' | 'check'>;
   /** `remote.log.delete.delay.ms`. */
   readonly delayMs: number;
+  readonly backup: Pick<BackupHolds, 'holdGarbage'>;
   readonly signal: AbortSignal;
 }
 
-/** Deletes the garbage of all partitions of a broker, in shared requests, once reads in flight have had time to end. */
+/**
+ * Deletes the garbage of all partitions of a broker, in shared requests, once reads in flight have had time to end, and
+ * the newest recovery point cannot refer to it.
+ */
 export class ObjectDeleter {
-  readonly #queue: (Garbage & { readonly dueMs: number })[] = [];
+  readonly #queue: (Garbage & { readonly dueMs: number; readonly isHeld: () => boolean })[] = [];
   #queuedKeys = 0;
   #isRunning = false;
 
@@ -32,7 +37,8 @@ export class ObjectDeleter {
   add(garbage: Garbage): void {
     if (this.#queuedKeys >= QUEUED_KEYS_MAX) return garbage.onDone('Too many objects are waiting for deletion.');
     this.#queuedKeys += garbage.keys.length;
-    this.#queue.push({ ...garbage, dueMs: this.options.clock.monotonicMs() + this.options.delayMs });
+    const { clock, delayMs, backup } = this.options;
+    this.#queue.push({ ...garbage, dueMs: clock.monotonicMs() + delayMs, isHeld: backup.holdGarbage() });
   }
 
   /** Deletes the objects whose delay has passed, unless an earlier call is still doing so. */
@@ -40,7 +46,7 @@ export class ObjectDeleter {
     if (this.#isRunning) return;
     const { clock, store, ownership, signal } = this.options;
     const nowMs = clock.monotonicMs();
-    const isDue = (): boolean => (this.#queue[0]?.dueMs ?? Infinity) <= nowMs;
+    const isDue = (): boolean => (this.#queue[0]?.dueMs ?? Infinity) <= nowMs && this.#queue[0]?.isHeld() === false;
     this.#isRunning = true;
     // Another cluster may have taken the prefix over, and may need these objects. So the owner is checked before each
     // request.

@@ -78,7 +78,9 @@ export class RemoteLogWriter {
     if (!previous.ok) return remoteFailure(previous.error);
     const name = nameAfter(this.context, state);
     const { isBlocking } = this.parts;
-    const pacer = throttle.pacer({ backlogBytes: partition.tiering.backlog.closedBytes, isBlocking });
+    const { backlog, pendingMark } = partition.tiering;
+    const backlogBytes = pendingMark === undefined ? backlog.closedBytes : backlog.bytes;
+    const pacer = throttle.pacer({ backlogBytes, isBlocking });
     const written = await writeSegment(access, {
       name,
       previous: previous.value?.segments.at(-1)?.name ?? '',

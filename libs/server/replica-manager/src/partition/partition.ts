@@ -188,8 +188,13 @@ export class Partition {
     return this.#replica.newProducers.firstId;
   }
 
-  /** Returns an error if this broker cannot serve as leader in `currentLeaderEpoch`. NO_EPOCH skips the epoch check. */
+  /** Returns an error if this broker cannot serve clients as leader in `currentLeaderEpoch`. NO_EPOCH skips that check. */
   leaderError(currentLeaderEpoch: number): ErrorName | undefined {
+    return this.settings.isRestoring ? 'KAFKA_STORAGE_ERROR' : this.replicationError(currentLeaderEpoch);
+  }
+
+  /** Like `leaderError`, for followers, which also replicate a topic that is being restored. */
+  replicationError(currentLeaderEpoch: number): ErrorName | undefined {
     if (this.role !== 'leader' && this.role !== 'follower') return 'KAFKA_STORAGE_ERROR';
     if (currentLeaderEpoch !== NO_EPOCH) {
       if (currentLeaderEpoch < this.leader.leaderEpoch) return 'FENCED_LEADER_EPOCH';

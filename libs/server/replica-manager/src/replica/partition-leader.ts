@@ -1,7 +1,7 @@
 import type { LogAppend } from '@milena/log-store';
 import type { PartitionState } from '@milena/metadata';
 import { readOnlyMirrorError } from '@milena/mirror';
-import { invariant, maxOffset, success, type ErrorName, type Offset, type Result } from '@milena/model';
+import { failure, invariant, maxOffset, success, type ErrorName, type Offset, type Result } from '@milena/model';
 import { encodeTransactionMarker, type BatchHeader } from '@milena/record-batch';
 import {
   LeaderState,
@@ -75,6 +75,7 @@ export class PartitionLeader {
     const { replica } = this;
     const { log, leader, newProducers, options } = replica;
     if (replica.settings.isReadOnlyMirror) return readOnlyMirrorError(options.topicPartition.topic);
+    if (replica.settings.isRestoring) return failure('KAFKA_STORAGE_ERROR', 'The topic is being restored.');
     if (replica.directory.writes.isOverfull) return WRITES_OVERDUE;
     const before = log.logEndOffset;
     const isLeader = replica.leaderState?.leaderEpoch === leader.leaderEpoch;
@@ -112,7 +113,7 @@ export class PartitionLeader {
     }
   }
 
-  /** Appends a mirror's batches with the source's offsets and epochs, as `PartitionLog.appendAsFollower`. */
+  /** Appends the batches of a mirror or a restore with their offsets and epochs, as `PartitionLog.appendAsFollower`. */
   appendMirrored(batches: Buffer): Result<LogAppend> {
     const { replica } = this;
     const { log, highWatermark } = replica;
@@ -133,10 +134,11 @@ export class PartitionLeader {
     replica.events.onAppended(bytes);
   }
 
-  /** Empties the log of a mirror, and restarts it at `startOffset`, which must not be below the log end offset. */
+  /** Empties the log of a mirror or a restore, and restarts it at `startOffset`, which must not be below its end. */
   restartAt(startOffset: Offset): Result<void> {
     const { replica } = this;
-    const isSkipping = replica.settings.isReadOnlyMirror && startOffset >= replica.log.logEndOffset;
+    const { isReadOnlyMirror, isRestoring } = replica.settings;
+    const isSkipping = (isReadOnlyMirror || isRestoring) && startOffset >= replica.log.logEndOffset;
     invariant(
       isSkipping,
       'a leader empties its log only to follow the log start of a source',

@@ -47,6 +47,8 @@ export interface TopicSettings {
   readonly throttle: ThrottleSettings;
   /** Undefined unless the topic is tiered. */
   readonly tiering: TieringSettings | undefined;
+  /** `remote.log.restore.in.progress`: whether only a restore may use the topic. */
+  readonly isRestoring: boolean;
   /** Whether the topic is a mirror, to which only the mirror fetcher writes. */
   readonly isReadOnlyMirror: boolean;
   /** The batches with a lower leader epoch are mirrored. Undefined if the topic has never been a mirror. */
@@ -111,6 +113,7 @@ export function topicSettings(
     fileDeleteDelayMs: config.number('file.delete.delay.ms'),
     throttle: throttleSettings(config, nodeId),
     tiering: isTieredTopic(image, topic) ? tieringSettings(config, server, log) : undefined,
+    isRestoring: config.boolean('remote.log.restore.in.progress'),
     isReadOnlyMirror: isReadOnly,
     firstLocalEpoch: mirror && (mirror.firstWritableEpoch ?? ALL_EPOCHS_MIRRORED),
   };

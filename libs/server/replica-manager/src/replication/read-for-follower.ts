@@ -18,7 +18,7 @@ export function validateFollowerPosition(
   replicaId: number,
   fetch: ReplicaFetchPartition,
 ): ReplicaFetchResult | undefined {
-  const error = partition.leaderError(fetch.currentLeaderEpoch);
+  const error = partition.replicationError(fetch.currentLeaderEpoch);
   if (error !== undefined) return replicaResult(fetch, { error, currentLeader: partition.leader });
   // The follower has seen a replica assignment that this leader has not applied yet.
   if (partition.leaderState?.follower(replicaId) === undefined) {

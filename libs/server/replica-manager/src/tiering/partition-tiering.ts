@@ -1,4 +1,4 @@
-import type { UploadBacklog, UploadSource } from '@milena/log-store';
+import type { PartitionLog, UploadBacklog, UploadMark, UploadSource } from '@milena/log-store';
 import {
   hasRemoteRecords,
   maxOffset,
@@ -23,7 +23,7 @@ import { RemoteRecovery, type RecoveryOwner, type RemoteRecoveryStatus } from '.
  * - `not-leader`: this broker does not lead the partition, or its topic is not tiered.
  * - `restarting-log`: the leader waits for the state at the end of the remote log.
  * - `copy-disabled`, `copy-lag`: the topic's `remote.log.copy.disable` or `remote.copy.lag.*`.
- * - `active-segment`: no closed segment has records beyond the remote end.
+ * - `active-segment`: no closed segment has records beyond the remote end, and no recovery point needs any.
  * - `not-replicated`, `open-transaction`: the next segment ends above the high watermark, or the last stable offset.
  * - `local-corruption`: a repair has not finished, or the segments that follow the remote end are lost.
  */
@@ -45,6 +45,8 @@ export class PartitionTiering {
   #reportedLocalStart: Offset | undefined;
   /** The end of the stable closed segments at the last `stableOffsetAdvanced`. */
   #uploadableEnd: Offset = ZERO_OFFSET;
+  /** Where the last `requestUpload` found the end of the log. It holds only for that log and leader epoch. */
+  #requested: { readonly mark: UploadMark; readonly log: PartitionLog; readonly leaderEpoch: number } | undefined;
   #isDeleting = false;
   #deletesAgain = false;
   readonly #loggedErrors = new Set<string>();
@@ -120,10 +122,13 @@ export class PartitionTiering {
     if (this.hasGap || log.integrity.hasStaleState) return 'local-corruption';
     const found = onDisk(() => success(log.tiering.firstClosedSegment(this.uploadOffset)));
     if (!found.ok) return 'local-corruption';
-    if (found.value === undefined) return 'active-segment';
-    const { endOffset, retentionTimestamp, newerBytes } = found.value;
+    const { pendingMark } = this;
+    const endOffset = Math.min(found.value?.endOffset ?? Infinity, pendingMark?.endOffset ?? Infinity);
+    if (endOffset === Infinity) return 'active-segment';
     if (endOffset > this.replica.readableEnd('uncommitted')) return 'not-replicated';
     if (endOffset > this.replica.readableEnd('committed')) return 'open-transaction';
+    if (found.value === undefined || pendingMark !== undefined) return undefined;
+    const { retentionTimestamp, newerBytes } = found.value;
     const { copyLagMs = Infinity, copyLagBytes = Infinity } = settings.tiering;
     const ageMs = this.replica.options.clock.wallMs() - retentionTimestamp;
     // Neither timestamps in the future nor the lack of any limit may delay an upload for ever.
@@ -134,7 +139,30 @@ export class PartitionTiering {
   /** Returns the records from `uploadOffset` on that are due for upload, if any. Errors: those of `LogTiering.uploadSource`. */
   async nextUpload(): Promise<Result<UploadSource | undefined>> {
     if (this.uploadBlocker !== undefined) return success(undefined);
-    return this.replica.log.tiering.uploadSource(this.uploadOffset, this.replica.readableEnd('committed'));
+    const { replica } = this;
+    return replica.log.tiering.uploadSource(this.uploadOffset, replica.readableEnd('committed'), this.pendingMark);
+  }
+
+  /** The end of the records that a recovery point waits for; undefined if they are uploaded. */
+  get pendingMark(): UploadMark | undefined {
+    const { log, leader } = this.replica;
+    const requested = this.#requested;
+    const isCurrent = requested?.log === log && requested.leaderEpoch === leader.leaderEpoch;
+    if (!isCurrent || requested.mark.endOffset <= this.uploadOffset) this.#requested = undefined;
+    return this.#requested?.mark;
+  }
+
+  /**
+   * Has this leader upload all records that its log has now, once they are stable, and without a roll. Returns their end,
+   * or undefined while the producer state is being repaired. A later call replaces the request.
+   */
+  requestUpload(): Offset | undefined {
+    const { log, leader } = this.replica;
+    if (log.integrity.hasStaleState) return undefined;
+    if (log.logEndOffset > this.uploadOffset)
+      this.#requested = { mark: log.tiering.mark(), log, leaderEpoch: leader.leaderEpoch };
+    this.reportDue();
+    return log.logEndOffset;
   }
 
   /** Rolls the leader's active segment if it is `remote.upload.interval.ms` old, and has the only records to upload. */

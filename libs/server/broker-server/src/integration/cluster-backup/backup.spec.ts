@@ -12,7 +12,7 @@ describe('the backup of a cluster', () => {
     const cluster = await new BackupFixture().startWithTopic([1]);
     await cluster.commit('billing', 1);
     await cluster.appendSchemas(['a', '1']);
-    await cluster.backUp(1);
+    await cluster.makePoint();
     const counts = () => ['metadata', 'offsets', 'schemas'].map((part) => cluster.uploads(part).length);
     const newestMetadata = () => cluster.uploads('metadata').at(-1);
     const first = newestMetadata();

@@ -34,7 +34,7 @@ async function sourceCluster(keys: Record<string, string> = {}, prepare = async 
   const source = await new BackupFixture(keys).startWithTopic([1]);
   await source.writeSegments('a', 'b');
   await prepare(source);
-  await source.backUp(1);
+  await source.makePoint();
   await source.writeSegments('c');
   await source.produced(1, ['d']);
   await source.time.advance(1_200);
@@ -90,22 +90,16 @@ describe('a restore', () => {
     expect(await cluster.committed('of-plain')).toMatchObject({ offset: 0 });
   });
 
-  it('reports the times of the offsets and schemas, which are older than the metadata', async () => {
-    const source = await sourceCluster({}, async (cluster) => {
-      await cluster.appendSchemas(['a', '1']);
-      // These groups are in different partitions of the offsets topic.
-      await cluster.commit('a', 1);
-    });
-    await source.commit('b', 1);
-    await source.backUp(1);
+  it('reports the times of the recovery point, and of the later metadata and schemas', async () => {
+    const source = await sourceCluster();
+    const pointMs = await source.makePoint();
+    await source.appendSchemas(['a', '1']);
     await source.backUp(1);
     const timeOf = (part: string) => Number(source.uploads(part).at(-1)?.split('-')[4]);
-    const [idleMs = 0, activeMs = 0] = [timeOf('offsets/0'), timeOf('offsets/1')].sort((left, right) => left - right);
-    expect(new Set([idleMs, activeMs, timeOf('metadata')]).size).toBe(3);
+    expect(timeOf('metadata')).toBeGreaterThan(pointMs);
     expect((await (await source.successor()).restore({ validateOnly: true })).summary).toMatchObject({
+      recoveryPointTime: timestampFromMs(pointMs),
       backupTime: timestampFromMs(timeOf('metadata')),
-      oldestOffsetsTime: timestampFromMs(idleMs),
-      newestOffsetsTime: timestampFromMs(activeMs),
       schemasTime: timestampFromMs(timeOf('schemas')),
     });
   });
@@ -203,12 +197,12 @@ describe('a restore', () => {
     await second.resumeRetention();
     await second.writeSegments('x');
     await second.commit('billing', 4);
-    await second.backUp(1);
+    await second.makePoint();
     await second.backUp(1);
     expect(second.uploads('offsets/1')).toEqual([]);
     await source.writeSegments('late', 'later');
     await source.commit('billing', 2);
-    await source.backUp(1);
+    await source.makePoint();
     addLateWrites(source, second);
     const third = await second.successor();
     expect(await third.restore(TAKE_OVER)).toMatchObject({ error: undefined, losses: [] });
@@ -221,7 +215,7 @@ describe('a restore', () => {
     const source = await sourceCluster();
     const second = await source.successor();
     await second.restore(TAKE_OVER);
-    await second.backUp(1);
+    await second.makePoint();
     await source.writeSegments('late');
     await source.time.advance(1_200);
     addLateWrites(source, second);
@@ -243,7 +237,7 @@ describe('a restore', () => {
   it('continues the offsets of a partition that retention has emptied', async () => {
     const source = await sourceCluster();
     source.deleteRecords(1, 4);
-    await source.backUp(1);
+    await source.makePoint();
     const cluster = await source.successor();
     expect(await cluster.restore(TAKE_OVER)).toMatchObject({ error: undefined, losses: [] });
     expect(await cluster.produced(1, ['e'])).toMatchObject({ error: 'NONE', baseOffset: 4 });
@@ -267,6 +261,7 @@ describe('a restore', () => {
     expect((await cluster.restore(TAKE_OVER)).error?.message).toContain('--take-over needs');
     source.deleteRecords(1, 1);
     await source.writeSegments('e');
+    await source.makePoint();
     await source.time.advance(3 * DELETE_DELAY_MS);
     cluster.objectService.inject({ operation: 'copy', times: 4, latencyMs: 1_000 });
     const restoring = cluster.restore();

@@ -37,8 +37,10 @@ async function runBeside(clusters: readonly BackupFixture[], forMs: number): Pro
 }
 
 /** The copy runs in place of the original, which has uploaded c to f since the snapshot. */
-async function replaced(): Promise<{ original: BackupFixture; copy: BackupFixture }> {
-  const { original, copy } = await twins();
+async function replaced(
+  config: Record<string, string> = {},
+): Promise<{ original: BackupFixture; copy: BackupFixture }> {
+  const { original, copy } = await twins(config);
   await original.writeSegments('c', 'd', 'e', 'f');
   await original.time.advance(SETTLE_MS);
   copy.replaceStore(original);
@@ -161,7 +163,7 @@ describe('the take-over of a store', () => {
   });
 
   it('deletes the objects of a topic that is deleted afterwards only when retention is resumed', async () => {
-    const { original, copy } = await replaced();
+    const { original, copy } = await replaced({ 'remote.log.backup.retention.ms': '0' });
     expect((await takeOver(copy)).ok).toBe(true);
     copy.log.append([{ type: 'RemoveTopicRecord', topicId: TOPIC.id }]);
     await copy.time.advance(2 * SETTLE_MS);
@@ -202,7 +204,7 @@ describe('the take-over of a store', () => {
     await takeOver(copy);
     await rebuild(copy);
     await copy.writeSegments('x');
-    await copy.backUp(1);
+    await copy.makePoint();
     const successor = await copy.successor();
     await successor.restore({ takeOver: true });
     expect(await successor.readable(1)).toEqual(['a', 'b', 'x']);
@@ -282,11 +284,11 @@ describe('retention after a restore', () => {
       expect(await cluster.readable(1)).toEqual(['a', 'b', 'c']);
       expect(await cluster.time.resolve(cluster.manager(1).resumeRetention(true))).toEqual({
         ok: true,
-        value: new Map([[TOPIC.name, 2]]),
+        value: new Map([[TOPIC.name, 'retention.ms' in config ? 3 : 2]]),
       });
       await cluster.resumeRetention();
       await cluster.time.advance(SETTLE_MS);
-      expect(cluster.objectService.keys(STORE_URL).filter((key) => source.topicKeys().includes(key))).toEqual([]);
+      expect(cluster.topicKeys('log').filter((key) => source.topicKeys().includes(key))).toEqual([]);
     },
   );
 });
@@ -303,7 +305,10 @@ describe('a restore', () => {
     const cluster = await source.successor();
     await cluster.start(2);
     const { error, warnings } = await cluster.restore({ takeOver: true });
-    expect({ error, warnings }).toEqual({ error: undefined, warnings: expect.stringContaining('restored as tiered') });
+    expect({ error, warnings }).toEqual({
+      error: undefined,
+      warnings: expect.stringContaining('with the former setting'),
+    });
     expect(await cluster.readable(cluster.partition.leader)).toEqual(['a', 'b']);
   });
 

@@ -10,7 +10,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/broker/v1/broker_backup.proto.
  */
 export const file_milena_broker_v1_broker_backup: GenFile = /*@__PURE__*/
-  fileDesc("CiRtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9iYWNrdXAucHJvdG8SEG1pbGVuYS5icm9rZXIudjEi+gEKDEJhY2t1cFN0YXR1cxIYChB1cGxvYWRzX21ldGFkYXRhGAEgASgIEh8KF29mZnNldHNfcGFydGl0aW9uX2NvdW50GAIgASgFEhcKD3VwbG9hZHNfc2NoZW1hcxgDIAEoCBIXCg9sYXN0X3N1Y2Nlc3NfbXMYBCABKBISDQoFZXJyb3IYBSABKAkSGAoQc3VzcGVuZGVkX3JlYXNvbhgGIAEoCRIRCgllbmNyeXB0ZWQYByABKAgSEwoLaW50ZXJ2YWxfbXMYCCABKBISCwoDdXJsGAkgASgJEhEKCXJlc3RvcmluZxgKIAEoCBIMCgRwaW5zGAsgAygJIhgKFkdldEJhY2t1cFN0YXR1c1JlcXVlc3QiSQoXR2V0QmFja3VwU3RhdHVzUmVzcG9uc2USLgoGc3RhdHVzGAEgASgLMh4ubWlsZW5hLmJyb2tlci52MS5CYWNrdXBTdGF0dXMiDwoNQmFja1VwUmVxdWVzdCJACg5CYWNrVXBSZXNwb25zZRIuCgZzdGF0dXMYASABKAsyHi5taWxlbmEuYnJva2VyLnYxLkJhY2t1cFN0YXR1cyKgAQoTU3RhcnRSZXN0b3JlUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSFgoOcmVtb3RlX2FkZHJlc3MYAiABKAkSFQoNdmFsaWRhdGVfb25seRgDIAEoCBIRCgl0YWtlX292ZXIYBCABKAgSFwoPYWxsb3dfZGF0YV9sb3NzGAUgASgIEhsKE3VubGltaXRlZF9yZXRlbnRpb24YBiABKAgiJgoUU3RhcnRSZXN0b3JlUmVzcG9uc2USDgoGcnVuX2lkGAEgASgJIjwKGFJlYWRSZXN0b3JlUmVwb3J0UmVxdWVzdBIOCgZydW5faWQYASABKAkSEAoIcG9zaXRpb24YAiABKAUiPwoZUmVhZFJlc3RvcmVSZXBvcnRSZXNwb25zZRIQCghtZXNzYWdlcxgBIAMoDBIQCghjb21wbGV0ZRgCIAEoCCItChRUYWtlT3ZlclN0b3JlUmVxdWVzdBIVCg12YWxpZGF0ZV9vbmx5GAEgASgIIj0KFVRha2VPdmVyU3RvcmVSZXNwb25zZRILCgN1cmwYASABKAkSFwoPcmV0YWluZWRfdG9waWNzGAIgAygJIi8KFlJlc3VtZVJldGVudGlvblJlcXVlc3QSFQoNdmFsaWRhdGVfb25seRgBIAEoCCKHAQoXUmVzdW1lUmV0ZW50aW9uUmVzcG9uc2USPwoGdG9waWNzGAEgAygLMi8ubWlsZW5hLmJyb2tlci52MS5SZXN1bWVSZXRlbnRpb25SZXNwb25zZS5Ub3BpYxorCgVUb3BpYxIMCgRuYW1lGAEgASgJEhQKDG9mZnNldF9jb3VudBgCIAEoAyJUChZSZWJ1aWxkTWFuaWZlc3RSZXF1ZXN0EhAKCHRvcGljX2lkGAEgASgJEhEKCXBhcnRpdGlvbhgCIAEoBRIVCg12YWxpZGF0ZV9vbmx5GAMgASgIImoKF1JlYnVpbGRNYW5pZmVzdFJlc3BvbnNlEg4KBm5lZWRlZBgBIAEoCBIUCgxzdGFydF9vZmZzZXQYAiABKAMSEgoKZW5kX29mZnNldBgDIAEoAxIVCg1zZWdtZW50X2NvdW50GAQgASgFIk0KFVJlc3RvcmVPZmZzZXRzUmVxdWVzdBI0CgdvZmZzZXRzGAEgASgLMiMubWlsZW5hLmJyb2tlci52MS5Hcm91cFRvcGljT2Zmc2V0cyIrChZSZXN0b3JlT2Zmc2V0c1Jlc3BvbnNlEhEKCXJlamVjdGlvbhgBIAEoCSK1AQoRR3JvdXBUb3BpY09mZnNldHMSEAoIZ3JvdXBfaWQYASABKAkSDQoFdG9waWMYAiABKAkSQQoKcGFydGl0aW9ucxgDIAMoCzItLm1pbGVuYS5icm9rZXIudjEuR3JvdXBUb3BpY09mZnNldHMuUGFydGl0aW9uGjwKCVBhcnRpdGlvbhINCgVpbmRleBgBIAEoBRIOCgZvZmZzZXQYAiABKAMSEAoIbWV0YWRhdGEYAyABKAkiOwoVUmVzdG9yZVNjaGVtYXNSZXF1ZXN0EgsKA2tleRgBIAEoCRIVCg12YWxpZGF0ZV9vbmx5GAIgASgIIkEKFlJlc3RvcmVTY2hlbWFzUmVzcG9uc2USEQoJcmVqZWN0aW9uGAEgASgJEhQKDHJlY29yZF9jb3VudBgCIAEoBTKTBwoTQnJva2VyQmFja3VwU2VydmljZRJmCg9HZXRCYWNrdXBTdGF0dXMSKC5taWxlbmEuYnJva2VyLnYxLkdldEJhY2t1cFN0YXR1c1JlcXVlc3QaKS5taWxlbmEuYnJva2VyLnYxLkdldEJhY2t1cFN0YXR1c1Jlc3BvbnNlEksKBkJhY2tVcBIfLm1pbGVuYS5icm9rZXIudjEuQmFja1VwUmVxdWVzdBogLm1pbGVuYS5icm9rZXIudjEuQmFja1VwUmVzcG9uc2USXQoMU3RhcnRSZXN0b3JlEiUubWlsZW5hLmJyb2tlci52MS5TdGFydFJlc3RvcmVSZXF1ZXN0GiYubWlsZW5hLmJyb2tlci52MS5TdGFydFJlc3RvcmVSZXNwb25zZRJsChFSZWFkUmVzdG9yZVJlcG9ydBIqLm1pbGVuYS5icm9rZXIudjEuUmVhZFJlc3RvcmVSZXBvcnRSZXF1ZXN0GisubWlsZW5hLmJyb2tlci52MS5SZWFkUmVzdG9yZVJlcG9ydFJlc3BvbnNlEmAKDVRha2VPdmVyU3RvcmUSJi5taWxlbmEuYnJva2VyLnYxLlRha2VPdmVyU3RvcmVSZXF1ZXN0GicubWlsZW5hLmJyb2tlci52MS5UYWtlT3ZlclN0b3JlUmVzcG9uc2USZgoPUmVzdW1lUmV0ZW50aW9uEigubWlsZW5hLmJyb2tlci52MS5SZXN1bWVSZXRlbnRpb25SZXF1ZXN0GikubWlsZW5hLmJyb2tlci52MS5SZXN1bWVSZXRlbnRpb25SZXNwb25zZRJmCg9SZWJ1aWxkTWFuaWZlc3QSKC5taWxlbmEuYnJva2VyLnYxLlJlYnVpbGRNYW5pZmVzdFJlcXVlc3QaKS5taWxlbmEuYnJva2VyLnYxLlJlYnVpbGRNYW5pZmVzdFJlc3BvbnNlEmMKDlJlc3RvcmVPZmZzZXRzEicubWlsZW5hLmJyb2tlci52MS5SZXN0b3JlT2Zmc2V0c1JlcXVlc3QaKC5taWxlbmEuYnJva2VyLnYxLlJlc3RvcmVPZmZzZXRzUmVzcG9uc2USYwoOUmVzdG9yZVNjaGVtYXMSJy5taWxlbmEuYnJva2VyLnYxLlJlc3RvcmVTY2hlbWFzUmVxdWVzdBooLm1pbGVuYS5icm9rZXIudjEuUmVzdG9yZVNjaGVtYXNSZXNwb25zZWIGcHJvdG8z");
+  fileDesc("CiRtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9iYWNrdXAucHJvdG8SEG1pbGVuYS5icm9rZXIudjEimgIKDEJhY2t1cFN0YXR1cxIYChB1cGxvYWRzX21ldGFkYXRhGAEgASgIEh8KF29mZnNldHNfcGFydGl0aW9uX2NvdW50GAIgASgFEhcKD3VwbG9hZHNfc2NoZW1hcxgDIAEoCBIXCg9sYXN0X3N1Y2Nlc3NfbXMYBCABKBISDQoFZXJyb3IYBSABKAkSGAoQc3VzcGVuZGVkX3JlYXNvbhgGIAEoCRIRCgllbmNyeXB0ZWQYByABKAgSEwoLaW50ZXJ2YWxfbXMYCCABKBISCwoDdXJsGAkgASgJEhEKCXJlc3RvcmluZxgKIAEoCBIMCgRwaW5zGAsgAygJEh4KFnJlY292ZXJ5X3BvaW50X3Byb2JsZW0YDCABKAkiGAoWR2V0QmFja3VwU3RhdHVzUmVxdWVzdCJJChdHZXRCYWNrdXBTdGF0dXNSZXNwb25zZRIuCgZzdGF0dXMYASABKAsyHi5taWxlbmEuYnJva2VyLnYxLkJhY2t1cFN0YXR1cyIPCg1CYWNrVXBSZXF1ZXN0IlMKDkJhY2tVcFJlc3BvbnNlEi4KBnN0YXR1cxgBIAEoCzIeLm1pbGVuYS5icm9rZXIudjEuQmFja3VwU3RhdHVzEhEKCXJldHJpYWJsZRgCIAEoCCItChpDcmVhdGVSZWNvdmVyeVBvaW50UmVxdWVzdBIPCgd3YWl0X21zGAEgASgFIh0KG0NyZWF0ZVJlY292ZXJ5UG9pbnRSZXNwb25zZSIaChhHZXRSZWNvdmVyeVBvaW50c1JlcXVlc3Qi+wIKGUdldFJlY292ZXJ5UG9pbnRzUmVzcG9uc2USFwoPb2xkZXN0X3BvaW50X21zGAEgASgSEkEKBnRvcGljcxgCIAMoCzIxLm1pbGVuYS5icm9rZXIudjEuR2V0UmVjb3ZlcnlQb2ludHNSZXNwb25zZS5Ub3BpYxJQCg5kZWxldGVkX3RvcGljcxgDIAMoCzI4Lm1pbGVuYS5icm9rZXIudjEuR2V0UmVjb3ZlcnlQb2ludHNSZXNwb25zZS5EZWxldGVkVG9waWMaaQoFVG9waWMSDAoEbmFtZRgBIAEoCRIOCgZ0aWVyZWQYAiABKAgSEQoJY29tcGFjdGVkGAMgASgIEhoKEnVucHJvdGVjdGVkX3JlYXNvbhgEIAEoCRITCgtlbmRfb2Zmc2V0cxgFIAMoAxpFCgxEZWxldGVkVG9waWMSDAoEbmFtZRgBIAEoCRIQCgh0b3BpY19pZBgCIAEoCRIVCg1sYXN0X3BvaW50X21zGAMgASgSIikKGFB1cmdlRGVsZXRlZFRvcGljUmVxdWVzdBINCgV0b3BpYxgBIAEoCSJGChlQdXJnZURlbGV0ZWRUb3BpY1Jlc3BvbnNlEhMKC3RvcGljX2NvdW50GAEgASgFEhQKDG9iamVjdF9jb3VudBgCIAEoAyLjAQoUVXBsb2FkUmVjb3Jkc1JlcXVlc3QSEAoIc2VxdWVuY2UYASABKAMSDQoFcm91bmQYAiABKAUSEQoJa2V5X2NoZWNrGAMgASgMEkQKCnBhcnRpdGlvbnMYBCADKAsyMC5taWxlbmEuYnJva2VyLnYxLlVwbG9hZFJlY29yZHNSZXF1ZXN0LlBhcnRpdGlvbhpRCglQYXJ0aXRpb24SEAoIdG9waWNfaWQYASABKAkSDQoFaW5kZXgYAiABKAUSEQoJY29tcGFjdGVkGAMgASgIEhAKCHByZXZpb3VzGAQgASgMIpABChVVcGxvYWRSZWNvcmRzUmVzcG9uc2USRQoKcGFydGl0aW9ucxgBIAMoCzIxLm1pbGVuYS5icm9rZXIudjEuVXBsb2FkUmVjb3Jkc1Jlc3BvbnNlLlBhcnRpdGlvbhowCglQYXJ0aXRpb24SDgoGYmFja3VwGAEgASgMEhMKC3dhaXRpbmdfZm9yGAIgASgJIvcBChNTdGFydFJlc3RvcmVSZXF1ZXN0EhEKCXByaW5jaXBhbBgBIAEoCRIWCg5yZW1vdGVfYWRkcmVzcxgCIAEoCRIVCg12YWxpZGF0ZV9vbmx5GAMgASgIEhEKCXRha2Vfb3ZlchgEIAEoCBIXCg9hbGxvd19kYXRhX2xvc3MYBSABKAgSGwoTdW5saW1pdGVkX3JldGVudGlvbhgGIAEoCBIQCghhc19vZl9tcxgHIAEoAxINCgV0b3BpYxgIIAEoCRIRCgluZXdfdG9waWMYCSABKAkSDgoGdmVyaWZ5GAogASgIEhEKCWNoZWNrc3VtcxgLIAEoCCImChRTdGFydFJlc3RvcmVSZXNwb25zZRIOCgZydW5faWQYASABKAkiPAoYUmVhZFJlc3RvcmVSZXBvcnRSZXF1ZXN0Eg4KBnJ1bl9pZBgBIAEoCRIQCghwb3NpdGlvbhgCIAEoBSI/ChlSZWFkUmVzdG9yZVJlcG9ydFJlc3BvbnNlEhAKCG1lc3NhZ2VzGAEgAygMEhAKCGNvbXBsZXRlGAIgASgIIi0KFFRha2VPdmVyU3RvcmVSZXF1ZXN0EhUKDXZhbGlkYXRlX29ubHkYASABKAgiPQoVVGFrZU92ZXJTdG9yZVJlc3BvbnNlEgsKA3VybBgBIAEoCRIXCg9yZXRhaW5lZF90b3BpY3MYAiADKAkiLwoWUmVzdW1lUmV0ZW50aW9uUmVxdWVzdBIVCg12YWxpZGF0ZV9vbmx5GAEgASgIIocBChdSZXN1bWVSZXRlbnRpb25SZXNwb25zZRI/CgZ0b3BpY3MYASADKAsyLy5taWxlbmEuYnJva2VyLnYxLlJlc3VtZVJldGVudGlvblJlc3BvbnNlLlRvcGljGisKBVRvcGljEgwKBG5hbWUYASABKAkSFAoMb2Zmc2V0X2NvdW50GAIgASgDIlQKFlJlYnVpbGRNYW5pZmVzdFJlcXVlc3QSEAoIdG9waWNfaWQYASABKAkSEQoJcGFydGl0aW9uGAIgASgFEhUKDXZhbGlkYXRlX29ubHkYAyABKAgiagoXUmVidWlsZE1hbmlmZXN0UmVzcG9uc2USDgoGbmVlZGVkGAEgASgIEhQKDHN0YXJ0X29mZnNldBgCIAEoAxISCgplbmRfb2Zmc2V0GAMgASgDEhUKDXNlZ21lbnRfY291bnQYBCABKAUiTQoVUmVzdG9yZU9mZnNldHNSZXF1ZXN0EjQKB29mZnNldHMYASABKAsyIy5taWxlbmEuYnJva2VyLnYxLkdyb3VwVG9waWNPZmZzZXRzIisKFlJlc3RvcmVPZmZzZXRzUmVzcG9uc2USEQoJcmVqZWN0aW9uGAEgASgJIrUBChFHcm91cFRvcGljT2Zmc2V0cxIQCghncm91cF9pZBgBIAEoCRINCgV0b3BpYxgCIAEoCRJBCgpwYXJ0aXRpb25zGAMgAygLMi0ubWlsZW5hLmJyb2tlci52MS5Hcm91cFRvcGljT2Zmc2V0cy5QYXJ0aXRpb24aPAoJUGFydGl0aW9uEg0KBWluZGV4GAEgASgFEg4KBm9mZnNldBgCIAEoAxIQCghtZXRhZGF0YRgDIAEoCSI7ChVSZXN0b3JlU2NoZW1hc1JlcXVlc3QSCwoDa2V5GAEgASgJEhUKDXZhbGlkYXRlX29ubHkYAiABKAgiQQoWUmVzdG9yZVNjaGVtYXNSZXNwb25zZRIRCglyZWplY3Rpb24YASABKAkSFAoMcmVjb3JkX2NvdW50GAIgASgFIosBChVSZXN0b3JlUmVjb3Jkc1JlcXVlc3QSEAoIdG9waWNfaWQYASABKAkSEQoJcGFydGl0aW9uGAIgASgFEhQKDHN0YXJ0X29mZnNldBgDIAEoAxILCgNrZXkYBCABKAkSEQoJb3duX3N0b3JlGAUgASgIEhcKD2V4cGVjdGVkX29mZnNldBgGIAEoAyI/ChZSZXN0b3JlUmVjb3Jkc1Jlc3BvbnNlEhEKCXJlamVjdGlvbhgBIAEoCRISCgplbmRfb2Zmc2V0GAIgASgDMqoLChNCcm9rZXJCYWNrdXBTZXJ2aWNlEmYKD0dldEJhY2t1cFN0YXR1cxIoLm1pbGVuYS5icm9rZXIudjEuR2V0QmFja3VwU3RhdHVzUmVxdWVzdBopLm1pbGVuYS5icm9rZXIudjEuR2V0QmFja3VwU3RhdHVzUmVzcG9uc2USSwoGQmFja1VwEh8ubWlsZW5hLmJyb2tlci52MS5CYWNrVXBSZXF1ZXN0GiAubWlsZW5hLmJyb2tlci52MS5CYWNrVXBSZXNwb25zZRJyChNDcmVhdGVSZWNvdmVyeVBvaW50EiwubWlsZW5hLmJyb2tlci52MS5DcmVhdGVSZWNvdmVyeVBvaW50UmVxdWVzdBotLm1pbGVuYS5icm9rZXIudjEuQ3JlYXRlUmVjb3ZlcnlQb2ludFJlc3BvbnNlEmwKEUdldFJlY292ZXJ5UG9pbnRzEioubWlsZW5hLmJyb2tlci52MS5HZXRSZWNvdmVyeVBvaW50c1JlcXVlc3QaKy5taWxlbmEuYnJva2VyLnYxLkdldFJlY292ZXJ5UG9pbnRzUmVzcG9uc2USbAoRUHVyZ2VEZWxldGVkVG9waWMSKi5taWxlbmEuYnJva2VyLnYxLlB1cmdlRGVsZXRlZFRvcGljUmVxdWVzdBorLm1pbGVuYS5icm9rZXIudjEuUHVyZ2VEZWxldGVkVG9waWNSZXNwb25zZRJgCg1VcGxvYWRSZWNvcmRzEiYubWlsZW5hLmJyb2tlci52MS5VcGxvYWRSZWNvcmRzUmVxdWVzdBonLm1pbGVuYS5icm9rZXIudjEuVXBsb2FkUmVjb3Jkc1Jlc3BvbnNlEl0KDFN0YXJ0UmVzdG9yZRIlLm1pbGVuYS5icm9rZXIudjEuU3RhcnRSZXN0b3JlUmVxdWVzdBomLm1pbGVuYS5icm9rZXIudjEuU3RhcnRSZXN0b3JlUmVzcG9uc2USbAoRUmVhZFJlc3RvcmVSZXBvcnQSKi5taWxlbmEuYnJva2VyLnYxLlJlYWRSZXN0b3JlUmVwb3J0UmVxdWVzdBorLm1pbGVuYS5icm9rZXIudjEuUmVhZFJlc3RvcmVSZXBvcnRSZXNwb25zZRJgCg1UYWtlT3ZlclN0b3JlEiYubWlsZW5hLmJyb2tlci52MS5UYWtlT3ZlclN0b3JlUmVxdWVzdBonLm1pbGVuYS5icm9rZXIudjEuVGFrZU92ZXJTdG9yZVJlc3BvbnNlEmYKD1Jlc3VtZVJldGVudGlvbhIoLm1pbGVuYS5icm9rZXIudjEuUmVzdW1lUmV0ZW50aW9uUmVxdWVzdBopLm1pbGVuYS5icm9rZXIudjEuUmVzdW1lUmV0ZW50aW9uUmVzcG9uc2USZgoPUmVidWlsZE1hbmlmZXN0EigubWlsZW5hLmJyb2tlci52MS5SZWJ1aWxkTWFuaWZlc3RSZXF1ZXN0GikubWlsZW5hLmJyb2tlci52MS5SZWJ1aWxkTWFuaWZlc3RSZXNwb25zZRJjCg5SZXN0b3JlT2Zmc2V0cxInLm1pbGVuYS5icm9rZXIudjEuUmVzdG9yZU9mZnNldHNSZXF1ZXN0GigubWlsZW5hLmJyb2tlci52MS5SZXN0b3JlT2Zmc2V0c1Jlc3BvbnNlEmMKDlJlc3RvcmVTY2hlbWFzEicubWlsZW5hLmJyb2tlci52MS5SZXN0b3JlU2NoZW1hc1JlcXVlc3QaKC5taWxlbmEuYnJva2VyLnYxLlJlc3RvcmVTY2hlbWFzUmVzcG9uc2USYwoOUmVzdG9yZVJlY29yZHMSJy5taWxlbmEuYnJva2VyLnYxLlJlc3RvcmVSZWNvcmRzUmVxdWVzdBooLm1pbGVuYS5icm9rZXIudjEuUmVzdG9yZVJlY29yZHNSZXNwb25zZWIGcHJvdG8z");
 
 /**
  * The state of one broker's part of the backup.
@@ -96,6 +96,14 @@ export type BackupStatus = Message<"milena.broker.v1.BackupStatus"> & {
    * @generated from field: repeated string pins = 11;
    */
   pins: string[];
+
+  /**
+   * Why the last recovery point failed, or what the one in progress has long been waiting for; otherwise empty. Only the
+   * broker that uploads the metadata coordinates recovery points.
+   *
+   * @generated from field: string recovery_point_problem = 12;
+   */
+  recoveryPointProblem: string;
 };
 
 /**
@@ -168,6 +176,13 @@ export type BackUpResponse = Message<"milena.broker.v1.BackUpResponse"> & {
    * @generated from field: milena.broker.v1.BackupStatus status = 1;
    */
   status?: BackupStatus | undefined;
+
+  /**
+   * Whether a part has failed for a reason that a retry may remove.
+   *
+   * @generated from field: bool retriable = 2;
+   */
+  retriable: boolean;
 };
 
 /**
@@ -176,6 +191,359 @@ export type BackUpResponse = Message<"milena.broker.v1.BackUpResponse"> & {
  */
 export const BackUpResponseSchema: GenMessage<BackUpResponse> = /*@__PURE__*/
   messageDesc(file_milena_broker_v1_broker_backup, 4);
+
+/**
+ * Request to begin a recovery point.
+ *
+ * @generated from message milena.broker.v1.CreateRecoveryPointRequest
+ */
+export type CreateRecoveryPointRequest = Message<"milena.broker.v1.CreateRecoveryPointRequest"> & {
+  /**
+   * How long to wait for the point, in milliseconds. With 0, the call returns at once. Otherwise it fails if the point
+   * does, or with REQUEST_TIMED_OUT, after which the point continues.
+   *
+   * @generated from field: int32 wait_ms = 1;
+   */
+  waitMs: number;
+};
+
+/**
+ * Describes the message milena.broker.v1.CreateRecoveryPointRequest.
+ * Use `create(CreateRecoveryPointRequestSchema)` to create a new message.
+ */
+export const CreateRecoveryPointRequestSchema: GenMessage<CreateRecoveryPointRequest> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 5);
+
+/**
+ * Confirms that a recovery point is requested or, after a wait, complete.
+ *
+ * @generated from message milena.broker.v1.CreateRecoveryPointResponse
+ */
+export type CreateRecoveryPointResponse = Message<"milena.broker.v1.CreateRecoveryPointResponse"> & {
+};
+
+/**
+ * Describes the message milena.broker.v1.CreateRecoveryPointResponse.
+ * Use `create(CreateRecoveryPointResponseSchema)` to create a new message.
+ */
+export const CreateRecoveryPointResponseSchema: GenMessage<CreateRecoveryPointResponse> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 6);
+
+/**
+ * Request for what the recovery points have.
+ *
+ * @generated from message milena.broker.v1.GetRecoveryPointsRequest
+ */
+export type GetRecoveryPointsRequest = Message<"milena.broker.v1.GetRecoveryPointsRequest"> & {
+};
+
+/**
+ * Describes the message milena.broker.v1.GetRecoveryPointsRequest.
+ * Use `create(GetRecoveryPointsRequestSchema)` to create a new message.
+ */
+export const GetRecoveryPointsRequestSchema: GenMessage<GetRecoveryPointsRequest> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 7);
+
+/**
+ * What the recovery points in the object store have. The metadata has the time of the newest one.
+ *
+ * @generated from message milena.broker.v1.GetRecoveryPointsResponse
+ */
+export type GetRecoveryPointsResponse = Message<"milena.broker.v1.GetRecoveryPointsResponse"> & {
+  /**
+   * Time of the oldest recovery point, in milliseconds since 1970; -1 if there is none.
+   *
+   * @generated from field: sint64 oldest_point_ms = 1;
+   */
+  oldestPointMs: bigint;
+
+  /**
+   * The topics, sorted by name.
+   *
+   * @generated from field: repeated milena.broker.v1.GetRecoveryPointsResponse.Topic topics = 2;
+   */
+  topics: GetRecoveryPointsResponse_Topic[];
+
+  /**
+   * The deleted topics, sorted by name.
+   *
+   * @generated from field: repeated milena.broker.v1.GetRecoveryPointsResponse.DeletedTopic deleted_topics = 3;
+   */
+  deletedTopics: GetRecoveryPointsResponse_DeletedTopic[];
+};
+
+/**
+ * Describes the message milena.broker.v1.GetRecoveryPointsResponse.
+ * Use `create(GetRecoveryPointsResponseSchema)` to create a new message.
+ */
+export const GetRecoveryPointsResponseSchema: GenMessage<GetRecoveryPointsResponse> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 8);
+
+/**
+ * A topic that exists, and is neither internal nor the schemas topic.
+ *
+ * @generated from message milena.broker.v1.GetRecoveryPointsResponse.Topic
+ */
+export type GetRecoveryPointsResponse_Topic = Message<"milena.broker.v1.GetRecoveryPointsResponse.Topic"> & {
+  /**
+   * Topic name.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * Whether recovery points have the topic's records because it is tiered.
+   *
+   * @generated from field: bool tiered = 2;
+   */
+  tiered: boolean;
+
+  /**
+   * Whether recovery points have the topic's records because it is compacted.
+   *
+   * @generated from field: bool compacted = 3;
+   */
+  compacted: boolean;
+
+  /**
+   * Why recovery points do not have the topic's records, e.g. `it is neither tiered nor compacted`; empty if they do.
+   *
+   * @generated from field: string unprotected_reason = 4;
+   */
+  unprotectedReason: string;
+
+  /**
+   * By partition index, the offset up to which a restore would bring the records back; 0 if it would bring none.
+   *
+   * @generated from field: repeated int64 end_offsets = 5;
+   */
+  endOffsets: bigint[];
+};
+
+/**
+ * Describes the message milena.broker.v1.GetRecoveryPointsResponse.Topic.
+ * Use `create(GetRecoveryPointsResponse_TopicSchema)` to create a new message.
+ */
+export const GetRecoveryPointsResponse_TopicSchema: GenMessage<GetRecoveryPointsResponse_Topic> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 8, 0);
+
+/**
+ * A deleted topic that can still be restored.
+ *
+ * @generated from message milena.broker.v1.GetRecoveryPointsResponse.DeletedTopic
+ */
+export type GetRecoveryPointsResponse_DeletedTopic = Message<"milena.broker.v1.GetRecoveryPointsResponse.DeletedTopic"> & {
+  /**
+   * Topic name.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * Topic id (UUID).
+   *
+   * @generated from field: string topic_id = 2;
+   */
+  topicId: string;
+
+  /**
+   * Time of the last recovery point that has the topic, in milliseconds since 1970; -1 if none has.
+   *
+   * @generated from field: sint64 last_point_ms = 3;
+   */
+  lastPointMs: bigint;
+};
+
+/**
+ * Describes the message milena.broker.v1.GetRecoveryPointsResponse.DeletedTopic.
+ * Use `create(GetRecoveryPointsResponse_DeletedTopicSchema)` to create a new message.
+ */
+export const GetRecoveryPointsResponse_DeletedTopicSchema: GenMessage<GetRecoveryPointsResponse_DeletedTopic> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 8, 1);
+
+/**
+ * Request to purge deleted topics.
+ *
+ * @generated from message milena.broker.v1.PurgeDeletedTopicRequest
+ */
+export type PurgeDeletedTopicRequest = Message<"milena.broker.v1.PurgeDeletedTopicRequest"> & {
+  /**
+   * Topic name. All deleted topics with this name are purged, and never a topic that exists.
+   *
+   * @generated from field: string topic = 1;
+   */
+  topic: string;
+};
+
+/**
+ * Describes the message milena.broker.v1.PurgeDeletedTopicRequest.
+ * Use `create(PurgeDeletedTopicRequestSchema)` to create a new message.
+ */
+export const PurgeDeletedTopicRequestSchema: GenMessage<PurgeDeletedTopicRequest> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 9);
+
+/**
+ * The outcome of PurgeDeletedTopic.
+ *
+ * @generated from message milena.broker.v1.PurgeDeletedTopicResponse
+ */
+export type PurgeDeletedTopicResponse = Message<"milena.broker.v1.PurgeDeletedTopicResponse"> & {
+  /**
+   * Number of deleted topics that had the name.
+   *
+   * @generated from field: int32 topic_count = 1;
+   */
+  topicCount: number;
+
+  /**
+   * Number of objects that were deleted.
+   *
+   * @generated from field: int64 object_count = 2;
+   */
+  objectCount: bigint;
+};
+
+/**
+ * Describes the message milena.broker.v1.PurgeDeletedTopicResponse.
+ * Use `create(PurgeDeletedTopicResponseSchema)` to create a new message.
+ */
+export const PurgeDeletedTopicResponseSchema: GenMessage<PurgeDeletedTopicResponse> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 10);
+
+/**
+ * Request to upload the records that partitions have now.
+ *
+ * @generated from message milena.broker.v1.UploadRecordsRequest
+ */
+export type UploadRecordsRequest = Message<"milena.broker.v1.UploadRecordsRequest"> & {
+  /**
+   * Sequence number of the recovery point.
+   *
+   * @generated from field: int64 sequence = 1;
+   */
+  sequence: bigint;
+
+  /**
+   * Number of the round within the point. A request with a new round or point takes new log end offsets.
+   *
+   * @generated from field: int32 round = 2;
+   */
+  round: number;
+
+  /**
+   * Empty content, sealed with the caller's `remote.log.backup.encryption.key`; empty if it has none.
+   *
+   * @generated from field: bytes key_check = 3;
+   */
+  keyCheck: Uint8Array;
+
+  /**
+   * The partitions.
+   *
+   * @generated from field: repeated milena.broker.v1.UploadRecordsRequest.Partition partitions = 4;
+   */
+  partitions: UploadRecordsRequest_Partition[];
+};
+
+/**
+ * Describes the message milena.broker.v1.UploadRecordsRequest.
+ * Use `create(UploadRecordsRequestSchema)` to create a new message.
+ */
+export const UploadRecordsRequestSchema: GenMessage<UploadRecordsRequest> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 11);
+
+/**
+ * One partition.
+ *
+ * @generated from message milena.broker.v1.UploadRecordsRequest.Partition
+ */
+export type UploadRecordsRequest_Partition = Message<"milena.broker.v1.UploadRecordsRequest.Partition"> & {
+  /**
+   * Topic id (UUID).
+   *
+   * @generated from field: string topic_id = 1;
+   */
+  topicId: string;
+
+  /**
+   * Partition index.
+   *
+   * @generated from field: int32 index = 2;
+   */
+  index: number;
+
+  /**
+   * True for a compacted partition, false for a tiered one.
+   *
+   * @generated from field: bool compacted = 3;
+   */
+  compacted: boolean;
+
+  /**
+   * The encoded backup of a compacted partition that the upload may continue; empty if there is none.
+   *
+   * @generated from field: bytes previous = 4;
+   */
+  previous: Uint8Array;
+};
+
+/**
+ * Describes the message milena.broker.v1.UploadRecordsRequest.Partition.
+ * Use `create(UploadRecordsRequest_PartitionSchema)` to create a new message.
+ */
+export const UploadRecordsRequest_PartitionSchema: GenMessage<UploadRecordsRequest_Partition> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 11, 0);
+
+/**
+ * The progress of UploadRecords.
+ *
+ * @generated from message milena.broker.v1.UploadRecordsResponse
+ */
+export type UploadRecordsResponse = Message<"milena.broker.v1.UploadRecordsResponse"> & {
+  /**
+   * The partitions, in the order of the request.
+   *
+   * @generated from field: repeated milena.broker.v1.UploadRecordsResponse.Partition partitions = 1;
+   */
+  partitions: UploadRecordsResponse_Partition[];
+};
+
+/**
+ * Describes the message milena.broker.v1.UploadRecordsResponse.
+ * Use `create(UploadRecordsResponseSchema)` to create a new message.
+ */
+export const UploadRecordsResponseSchema: GenMessage<UploadRecordsResponse> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 12);
+
+/**
+ * The progress of one partition.
+ *
+ * @generated from message milena.broker.v1.UploadRecordsResponse.Partition
+ */
+export type UploadRecordsResponse_Partition = Message<"milena.broker.v1.UploadRecordsResponse.Partition"> & {
+  /**
+   * The encoded backup of the partition; empty until its records are uploaded.
+   *
+   * @generated from field: bytes backup = 1;
+   */
+  backup: Uint8Array;
+
+  /**
+   * What the upload waits for, or why it has failed.
+   *
+   * @generated from field: string waiting_for = 2;
+   */
+  waitingFor: string;
+};
+
+/**
+ * Describes the message milena.broker.v1.UploadRecordsResponse.Partition.
+ * Use `create(UploadRecordsResponse_PartitionSchema)` to create a new message.
+ */
+export const UploadRecordsResponse_PartitionSchema: GenMessage<UploadRecordsResponse_Partition> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 12, 0);
 
 /**
  * Request to start a restore. `milena.admin.v1.RestoreClusterRequest` describes the options.
@@ -224,6 +592,41 @@ export type StartRestoreRequest = Message<"milena.broker.v1.StartRestoreRequest"
    * @generated from field: bool unlimited_retention = 6;
    */
   unlimitedRetention: boolean;
+
+  /**
+   * Restore exactly the newest recovery point up to this time, in milliseconds since 1970; 0 for the default.
+   *
+   * @generated from field: int64 as_of_ms = 7;
+   */
+  asOfMs: bigint;
+
+  /**
+   * Name of the one topic to restore from this cluster's own backup; empty to restore a cluster.
+   *
+   * @generated from field: string topic = 8;
+   */
+  topic: string;
+
+  /**
+   * Name that the topic gets; empty for its own.
+   *
+   * @generated from field: string new_topic = 9;
+   */
+  newTopic: string;
+
+  /**
+   * Whether to verify this cluster's own backup instead of restoring anything. The run fails if it finds data loss.
+   *
+   * @generated from field: bool verify = 10;
+   */
+  verify: boolean;
+
+  /**
+   * Whether a verification downloads all records.
+   *
+   * @generated from field: bool checksums = 11;
+   */
+  checksums: boolean;
 };
 
 /**
@@ -231,7 +634,7 @@ export type StartRestoreRequest = Message<"milena.broker.v1.StartRestoreRequest"
  * Use `create(StartRestoreRequestSchema)` to create a new message.
  */
 export const StartRestoreRequestSchema: GenMessage<StartRestoreRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 5);
+  messageDesc(file_milena_broker_v1_broker_backup, 13);
 
 /**
  * Identifies the restore that is running.
@@ -252,7 +655,7 @@ export type StartRestoreResponse = Message<"milena.broker.v1.StartRestoreRespons
  * Use `create(StartRestoreResponseSchema)` to create a new message.
  */
 export const StartRestoreResponseSchema: GenMessage<StartRestoreResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 6);
+  messageDesc(file_milena_broker_v1_broker_backup, 14);
 
 /**
  * Request for a part of the report of a restore.
@@ -280,7 +683,7 @@ export type ReadRestoreReportRequest = Message<"milena.broker.v1.ReadRestoreRepo
  * Use `create(ReadRestoreReportRequestSchema)` to create a new message.
  */
 export const ReadRestoreReportRequestSchema: GenMessage<ReadRestoreReportRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 7);
+  messageDesc(file_milena_broker_v1_broker_backup, 15);
 
 /**
  * A part of the report of a restore. Once a failed restore's messages have been read, the call returns its error.
@@ -308,7 +711,7 @@ export type ReadRestoreReportResponse = Message<"milena.broker.v1.ReadRestoreRep
  * Use `create(ReadRestoreReportResponseSchema)` to create a new message.
  */
 export const ReadRestoreReportResponseSchema: GenMessage<ReadRestoreReportResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 8);
+  messageDesc(file_milena_broker_v1_broker_backup, 16);
 
 /**
  * Request to take the object store over.
@@ -329,7 +732,7 @@ export type TakeOverStoreRequest = Message<"milena.broker.v1.TakeOverStoreReques
  * Use `create(TakeOverStoreRequestSchema)` to create a new message.
  */
 export const TakeOverStoreRequestSchema: GenMessage<TakeOverStoreRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 9);
+  messageDesc(file_milena_broker_v1_broker_backup, 17);
 
 /**
  * The outcome of TakeOverStore.
@@ -357,7 +760,7 @@ export type TakeOverStoreResponse = Message<"milena.broker.v1.TakeOverStoreRespo
  * Use `create(TakeOverStoreResponseSchema)` to create a new message.
  */
 export const TakeOverStoreResponseSchema: GenMessage<TakeOverStoreResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 10);
+  messageDesc(file_milena_broker_v1_broker_backup, 18);
 
 /**
  * Request to resume retention.
@@ -378,7 +781,7 @@ export type ResumeRetentionRequest = Message<"milena.broker.v1.ResumeRetentionRe
  * Use `create(ResumeRetentionRequestSchema)` to create a new message.
  */
 export const ResumeRetentionRequestSchema: GenMessage<ResumeRetentionRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 11);
+  messageDesc(file_milena_broker_v1_broker_backup, 19);
 
 /**
  * With `validate_only`, what retention would delete in the partitions that a broker leads.
@@ -399,7 +802,7 @@ export type ResumeRetentionResponse = Message<"milena.broker.v1.ResumeRetentionR
  * Use `create(ResumeRetentionResponseSchema)` to create a new message.
  */
 export const ResumeRetentionResponseSchema: GenMessage<ResumeRetentionResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 12);
+  messageDesc(file_milena_broker_v1_broker_backup, 20);
 
 /**
  * The expired records of one topic.
@@ -427,7 +830,7 @@ export type ResumeRetentionResponse_Topic = Message<"milena.broker.v1.ResumeRete
  * Use `create(ResumeRetentionResponse_TopicSchema)` to create a new message.
  */
 export const ResumeRetentionResponse_TopicSchema: GenMessage<ResumeRetentionResponse_Topic> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 12, 0);
+  messageDesc(file_milena_broker_v1_broker_backup, 20, 0);
 
 /**
  * Request to rebuild a manifest.
@@ -462,7 +865,7 @@ export type RebuildManifestRequest = Message<"milena.broker.v1.RebuildManifestRe
  * Use `create(RebuildManifestRequestSchema)` to create a new message.
  */
 export const RebuildManifestRequestSchema: GenMessage<RebuildManifestRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 13);
+  messageDesc(file_milena_broker_v1_broker_backup, 21);
 
 /**
  * The remote log after RebuildManifest. `milena.admin.v1.RebuildManifestResponse` describes the fields.
@@ -504,7 +907,7 @@ export type RebuildManifestResponse = Message<"milena.broker.v1.RebuildManifestR
  * Use `create(RebuildManifestResponseSchema)` to create a new message.
  */
 export const RebuildManifestResponseSchema: GenMessage<RebuildManifestResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 14);
+  messageDesc(file_milena_broker_v1_broker_backup, 22);
 
 /**
  * Request to commit restored offsets.
@@ -525,7 +928,7 @@ export type RestoreOffsetsRequest = Message<"milena.broker.v1.RestoreOffsetsRequ
  * Use `create(RestoreOffsetsRequestSchema)` to create a new message.
  */
 export const RestoreOffsetsRequestSchema: GenMessage<RestoreOffsetsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 15);
+  messageDesc(file_milena_broker_v1_broker_backup, 23);
 
 /**
  * The outcome of RestoreOffsets. The call itself fails only with errors that a retry may remove.
@@ -546,7 +949,7 @@ export type RestoreOffsetsResponse = Message<"milena.broker.v1.RestoreOffsetsRes
  * Use `create(RestoreOffsetsResponseSchema)` to create a new message.
  */
 export const RestoreOffsetsResponseSchema: GenMessage<RestoreOffsetsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 16);
+  messageDesc(file_milena_broker_v1_broker_backup, 24);
 
 /**
  * Committed offsets of one group in one topic.
@@ -581,7 +984,7 @@ export type GroupTopicOffsets = Message<"milena.broker.v1.GroupTopicOffsets"> & 
  * Use `create(GroupTopicOffsetsSchema)` to create a new message.
  */
 export const GroupTopicOffsetsSchema: GenMessage<GroupTopicOffsets> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 17);
+  messageDesc(file_milena_broker_v1_broker_backup, 25);
 
 /**
  * The committed offset of one partition.
@@ -616,7 +1019,7 @@ export type GroupTopicOffsets_Partition = Message<"milena.broker.v1.GroupTopicOf
  * Use `create(GroupTopicOffsets_PartitionSchema)` to create a new message.
  */
 export const GroupTopicOffsets_PartitionSchema: GenMessage<GroupTopicOffsets_Partition> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 17, 0);
+  messageDesc(file_milena_broker_v1_broker_backup, 25, 0);
 
 /**
  * Request to restore the schemas.
@@ -644,7 +1047,7 @@ export type RestoreSchemasRequest = Message<"milena.broker.v1.RestoreSchemasRequ
  * Use `create(RestoreSchemasRequestSchema)` to create a new message.
  */
 export const RestoreSchemasRequestSchema: GenMessage<RestoreSchemasRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 18);
+  messageDesc(file_milena_broker_v1_broker_backup, 26);
 
 /**
  * The outcome of RestoreSchemas. The call itself fails only with errors that a retry may remove.
@@ -672,7 +1075,91 @@ export type RestoreSchemasResponse = Message<"milena.broker.v1.RestoreSchemasRes
  * Use `create(RestoreSchemasResponseSchema)` to create a new message.
  */
 export const RestoreSchemasResponseSchema: GenMessage<RestoreSchemasResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_backup, 19);
+  messageDesc(file_milena_broker_v1_broker_backup, 27);
+
+/**
+ * Request to restore records of a compacted partition. It may be repeated.
+ *
+ * @generated from message milena.broker.v1.RestoreRecordsRequest
+ */
+export type RestoreRecordsRequest = Message<"milena.broker.v1.RestoreRecordsRequest"> & {
+  /**
+   * Id (UUID) of the topic that is being restored.
+   *
+   * @generated from field: string topic_id = 1;
+   */
+  topicId: string;
+
+  /**
+   * Partition index.
+   *
+   * @generated from field: int32 partition = 2;
+   */
+  partition: number;
+
+  /**
+   * Log start offset of the restored partition.
+   *
+   * @generated from field: int64 start_offset = 3;
+   */
+  startOffset: bigint;
+
+  /**
+   * Key of the backup segment; empty to abort the open transactions after the last one.
+   *
+   * @generated from field: string key = 4;
+   */
+  key: string;
+
+  /**
+   * Whether the key is in this cluster's own store, and not below `remote.log.restore.url`.
+   *
+   * @generated from field: bool own_store = 5;
+   */
+  ownStore: boolean;
+
+  /**
+   * The `end_offset` of the previous response; 0 in the first request.
+   *
+   * @generated from field: int64 expected_offset = 6;
+   */
+  expectedOffset: bigint;
+};
+
+/**
+ * Describes the message milena.broker.v1.RestoreRecordsRequest.
+ * Use `create(RestoreRecordsRequestSchema)` to create a new message.
+ */
+export const RestoreRecordsRequestSchema: GenMessage<RestoreRecordsRequest> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 28);
+
+/**
+ * The outcome of RestoreRecords. The call itself fails only with errors that a retry may remove.
+ *
+ * @generated from message milena.broker.v1.RestoreRecordsResponse
+ */
+export type RestoreRecordsResponse = Message<"milena.broker.v1.RestoreRecordsResponse"> & {
+  /**
+   * Why the records cannot be restored; empty if they are.
+   *
+   * @generated from field: string rejection = 1;
+   */
+  rejection: string;
+
+  /**
+   * The log end offset afterwards. All records below it are committed.
+   *
+   * @generated from field: int64 end_offset = 2;
+   */
+  endOffset: bigint;
+};
+
+/**
+ * Describes the message milena.broker.v1.RestoreRecordsResponse.
+ * Use `create(RestoreRecordsResponseSchema)` to create a new message.
+ */
+export const RestoreRecordsResponseSchema: GenMessage<RestoreRecordsResponse> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_backup, 29);
 
 /**
  * Backs a cluster up to its object store, and restores one from there (decision 87). Every broker serves it on its
@@ -700,6 +1187,47 @@ export const BrokerBackupService: GenService<{
     methodKind: "unary";
     input: typeof BackUpRequestSchema;
     output: typeof BackUpResponseSchema;
+  },
+  /**
+   * Begins a recovery point. Only the broker that coordinates them serves it; others return NOT_COORDINATOR.
+   *
+   * @generated from rpc milena.broker.v1.BrokerBackupService.CreateRecoveryPoint
+   */
+  createRecoveryPoint: {
+    methodKind: "unary";
+    input: typeof CreateRecoveryPointRequestSchema;
+    output: typeof CreateRecoveryPointResponseSchema;
+  },
+  /**
+   * Returns what the recovery points in the object store have. It may have to download them first.
+   *
+   * @generated from rpc milena.broker.v1.BrokerBackupService.GetRecoveryPoints
+   */
+  getRecoveryPoints: {
+    methodKind: "unary";
+    input: typeof GetRecoveryPointsRequestSchema;
+    output: typeof GetRecoveryPointsResponseSchema;
+  },
+  /**
+   * Deletes the objects of deleted topics at once. Fails with UNKNOWN_TOPIC_OR_PARTITION if the backup has none.
+   *
+   * @generated from rpc milena.broker.v1.BrokerBackupService.PurgeDeletedTopic
+   */
+  purgeDeletedTopic: {
+    methodKind: "unary";
+    input: typeof PurgeDeletedTopicRequestSchema;
+    output: typeof PurgeDeletedTopicResponseSchema;
+  },
+  /**
+   * Uploads the records of partitions that this broker leads, for a recovery point. The caller repeats the request until
+   * every partition has a backup.
+   *
+   * @generated from rpc milena.broker.v1.BrokerBackupService.UploadRecords
+   */
+  uploadRecords: {
+    methodKind: "unary";
+    input: typeof UploadRecordsRequestSchema;
+    output: typeof UploadRecordsResponseSchema;
   },
   /**
    * Starts a restore that this broker carries out. If one with the same options is running, returns that one.
@@ -770,6 +1298,16 @@ export const BrokerBackupService: GenService<{
     methodKind: "unary";
     input: typeof RestoreSchemasRequestSchema;
     output: typeof RestoreSchemasResponseSchema;
+  },
+  /**
+   * Appends one backup segment to a compacted partition that this broker leads, and waits until it is committed.
+   *
+   * @generated from rpc milena.broker.v1.BrokerBackupService.RestoreRecords
+   */
+  restoreRecords: {
+    methodKind: "unary";
+    input: typeof RestoreRecordsRequestSchema;
+    output: typeof RestoreRecordsResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_milena_broker_v1_broker_backup, 0);

@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/metadata/v1/remote_log_records.proto.
  */
 export const file_milena_metadata_v1_remote_log_records: GenFile = /*@__PURE__*/
-  fileDesc("CittaWxlbmEvbWV0YWRhdGEvdjEvcmVtb3RlX2xvZ19yZWNvcmRzLnByb3RvEhJtaWxlbmEubWV0YWRhdGEudjEinAIKDlJlbW90ZUxvZ1N0YXRlEg8KB3ZlcnNpb24YASABKAMSFAoMc3RhcnRfb2Zmc2V0GAIgASgDEhIKCmVuZF9vZmZzZXQYAyABKAMSEgoKbGFzdF9lcG9jaBgEIAEoERISCgpzaXplX2J5dGVzGAUgASgDEhUKDXNlZ21lbnRfY291bnQYBiABKAUSFQoNbWF4X3RpbWVzdGFtcBgHIAEoEhIQCghtYW5pZmVzdBgIIAEoCRImChlsb3dlc3RfbG9jYWxfc3RhcnRfb2Zmc2V0GAogASgDSACIAQESGwoTdW5yZXBvcnRlZF9yZXBsaWNhcxgLIAMoBUIcChpfbG93ZXN0X2xvY2FsX3N0YXJ0X29mZnNldEoECAkQCiJsCg9SZW1vdGVMb2dSZWNvcmQSEAoIdG9waWNfaWQYASABKAkSFAoMcGFydGl0aW9uX2lkGAIgASgFEjEKBXN0YXRlGAMgASgLMiIubWlsZW5hLm1ldGFkYXRhLnYxLlJlbW90ZUxvZ1N0YXRlIpwBChNSZW1vdGVTdG9yYWdlUmVjb3JkEhIKCnN0b3JhZ2VfaWQYASABKAkSEgoKZ2VuZXJhdGlvbhgCIAEoBRIRCglvd25lcl90YWcYAyABKAkSEQoJaGVhcnRiZWF0GAQgASgJEhoKEnByZXZpb3VzX2hlYXJ0YmVhdBgFIAEoCRIbChNpc19yZXRlbnRpb25fcGF1c2VkGAYgASgIIjcKFVJlbW90ZVRvbWJzdG9uZVJlY29yZBIQCgh0b3BpY19pZBgBIAEoCRIMCgRuYW1lGAIgASgJIi8KG1JlbW92ZVJlbW90ZVRvbWJzdG9uZVJlY29yZBIQCgh0b3BpY19pZBgBIAEoCWIGcHJvdG8z");
+  fileDesc("CittaWxlbmEvbWV0YWRhdGEvdjEvcmVtb3RlX2xvZ19yZWNvcmRzLnByb3RvEhJtaWxlbmEubWV0YWRhdGEudjEinAIKDlJlbW90ZUxvZ1N0YXRlEg8KB3ZlcnNpb24YASABKAMSFAoMc3RhcnRfb2Zmc2V0GAIgASgDEhIKCmVuZF9vZmZzZXQYAyABKAMSEgoKbGFzdF9lcG9jaBgEIAEoERISCgpzaXplX2J5dGVzGAUgASgDEhUKDXNlZ21lbnRfY291bnQYBiABKAUSFQoNbWF4X3RpbWVzdGFtcBgHIAEoEhIQCghtYW5pZmVzdBgIIAEoCRImChlsb3dlc3RfbG9jYWxfc3RhcnRfb2Zmc2V0GAogASgDSACIAQESGwoTdW5yZXBvcnRlZF9yZXBsaWNhcxgLIAMoBUIcChpfbG93ZXN0X2xvY2FsX3N0YXJ0X29mZnNldEoECAkQCiJsCg9SZW1vdGVMb2dSZWNvcmQSEAoIdG9waWNfaWQYASABKAkSFAoMcGFydGl0aW9uX2lkGAIgASgFEjEKBXN0YXRlGAMgASgLMiIubWlsZW5hLm1ldGFkYXRhLnYxLlJlbW90ZUxvZ1N0YXRlItkBChNSZW1vdGVTdG9yYWdlUmVjb3JkEhIKCnN0b3JhZ2VfaWQYASABKAkSEgoKZ2VuZXJhdGlvbhgCIAEoBRIRCglvd25lcl90YWcYAyABKAkSEQoJaGVhcnRiZWF0GAQgASgJEhoKEnByZXZpb3VzX2hlYXJ0YmVhdBgFIAEoCRIbChNpc19yZXRlbnRpb25fcGF1c2VkGAYgASgIEjsKD3JlY292ZXJ5X3BvaW50cxgHIAEoCzIiLm1pbGVuYS5tZXRhZGF0YS52MS5SZWNvdmVyeVBvaW50cyJCCg5SZWNvdmVyeVBvaW50cxINCgViZWd1bhgBIAEoAxIQCghjb21wbGV0ZRgCIAEoAxIPCgd0aW1lX21zGAMgASgDIjcKFVJlbW90ZVRvbWJzdG9uZVJlY29yZBIQCgh0b3BpY19pZBgBIAEoCRIMCgRuYW1lGAIgASgJIi8KG1JlbW92ZVJlbW90ZVRvbWJzdG9uZVJlY29yZBIQCgh0b3BpY19pZBgBIAEoCWIGcHJvdG8z");
 
 /**
  * The committed state of the remote log of one partition, which holds the offsets from `start_offset` to `end_offset`.
@@ -183,6 +183,13 @@ export type RemoteStorageRecord = Message<"milena.metadata.v1.RemoteStorageRecor
    * @generated from field: bool is_retention_paused = 6;
    */
   isRetentionPaused: boolean;
+
+  /**
+   * The progress of the backup; unset until its first recovery point has begun.
+   *
+   * @generated from field: milena.metadata.v1.RecoveryPoints recovery_points = 7;
+   */
+  recoveryPoints?: RecoveryPoints | undefined;
 };
 
 /**
@@ -191,6 +198,41 @@ export type RemoteStorageRecord = Message<"milena.metadata.v1.RemoteStorageRecor
  */
 export const RemoteStorageRecordSchema: GenMessage<RemoteStorageRecord> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_remote_log_records, 2);
+
+/**
+ * The recovery points of a cluster's backup, which are numbered from 1.
+ *
+ * @generated from message milena.metadata.v1.RecoveryPoints
+ */
+export type RecoveryPoints = Message<"milena.metadata.v1.RecoveryPoints"> & {
+  /**
+   * Sequence number of the last point that has begun.
+   *
+   * @generated from field: int64 begun = 1;
+   */
+  begun: bigint;
+
+  /**
+   * Sequence number of the last complete point; 0 if this generation has none.
+   *
+   * @generated from field: int64 complete = 2;
+   */
+  complete: bigint;
+
+  /**
+   * Time of the last complete point, in milliseconds since the Unix epoch; 0 if there is none.
+   *
+   * @generated from field: int64 time_ms = 3;
+   */
+  timeMs: bigint;
+};
+
+/**
+ * Describes the message milena.metadata.v1.RecoveryPoints.
+ * Use `create(RecoveryPointsSchema)` to create a new message.
+ */
+export const RecoveryPointsSchema: GenMessage<RecoveryPoints> = /*@__PURE__*/
+  messageDesc(file_milena_metadata_v1_remote_log_records, 3);
 
 /**
  * Record type 109, only in snapshots. A deleted topic that may still have objects. In the log, the RemoveTopicRecord of
@@ -219,7 +261,7 @@ export type RemoteTombstoneRecord = Message<"milena.metadata.v1.RemoteTombstoneR
  * Use `create(RemoteTombstoneRecordSchema)` to create a new message.
  */
 export const RemoteTombstoneRecordSchema: GenMessage<RemoteTombstoneRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_remote_log_records, 3);
+  messageDesc(file_milena_metadata_v1_remote_log_records, 4);
 
 /**
  * Record type 110. Removes the tombstone of a deleted topic whose objects have been deleted.
@@ -240,5 +282,5 @@ export type RemoveRemoteTombstoneRecord = Message<"milena.metadata.v1.RemoveRemo
  * Use `create(RemoveRemoteTombstoneRecordSchema)` to create a new message.
  */
 export const RemoveRemoteTombstoneRecordSchema: GenMessage<RemoveRemoteTombstoneRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_remote_log_records, 4);
+  messageDesc(file_milena_metadata_v1_remote_log_records, 5);
 

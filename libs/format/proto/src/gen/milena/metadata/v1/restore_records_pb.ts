@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/metadata/v1/restore_records.proto.
  */
 export const file_milena_metadata_v1_restore_records: GenFile = /*@__PURE__*/
-  fileDesc("CihtaWxlbmEvbWV0YWRhdGEvdjEvcmVzdG9yZV9yZWNvcmRzLnByb3RvEhJtaWxlbmEubWV0YWRhdGEudjEiTAoNUmVzdG9yZVJlY29yZBISCgpzb3VyY2VfdXJsGAEgASgJEhIKCmdlbmVyYXRpb24YAiABKAUSEwoLaXNfY29tcGxldGUYAyABKAhiBnByb3RvMw");
+  fileDesc("CihtaWxlbmEvbWV0YWRhdGEvdjEvcmVzdG9yZV9yZWNvcmRzLnByb3RvEhJtaWxlbmEubWV0YWRhdGEudjEiZAoNUmVzdG9yZVJlY29yZBISCgpzb3VyY2VfdXJsGAEgASgJEhIKCmdlbmVyYXRpb24YAiABKAUSEwoLaXNfY29tcGxldGUYAyABKAgSFgoOcmVjb3ZlcnlfcG9pbnQYBCABKAliBnByb3RvMw");
 
 /**
  * Record type 111. A restore has begun, or is complete.
@@ -41,6 +41,13 @@ export type RestoreRecord = Message<"milena.metadata.v1.RestoreRecord"> & {
    * @generated from field: bool is_complete = 3;
    */
   isComplete: boolean;
+
+  /**
+   * Name of the recovery point that is restored; empty if the backup has none.
+   *
+   * @generated from field: string recovery_point = 4;
+   */
+  recoveryPoint: string;
 };
 
 /**

@@ -1,40 +1,24 @@
-import type { MessageInitShape } from '@bufbuild/protobuf';
-import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import { updateRestoreRpc } from '@milena/cluster-protocol';
 import { failure, producerId, success, type Result } from '@milena/model';
-import type { RestoreSummarySchema } from '@milena/proto/admin/backup';
-import { isRestoredInPlace, type BackupContext } from '../backup-context';
+import { isRestoredInPlace } from '../backup-context';
 import { loadBackup, type LoadedBackup } from './load-backup';
-import { planTopics } from './plan-topics';
+import { checkTopicNames, planTopics } from './plan-topics';
 import { restoreAcls, restoreUsers } from './restore-access';
 import { change, type RestorePass } from './restore-pass';
-import type { RestoreReport } from './restore-report';
 import { restoreSchemas } from './restore-schemas';
 import { checkFeatures, restoreConfigs, restoreQuotas } from './restore-settings';
+import { backupSummary, checkDataLoss, type Summary } from './restore-summary';
 import { TopicRestorer } from './topic-restorer';
+import { warnOfGroups } from './warn-of-groups';
 
 /** How many producer ids a restore skips, as a quorum recovery does. The source has issued more since its backup. */
 const PRODUCER_ID_STEP = 1_000_000_000;
 
-type Summary = MessageInitShape<typeof RestoreSummarySchema>;
-
 /** Restores the backup at `remote.log.restore.url`, or only checks it (decision 87). It can be repeated after a failure. */
-export async function runRestore(
-  context: BackupContext,
-  request: RestorePass['request'],
-  report: RestoreReport,
-): Promise<Result<void>> {
-  const { source, config } = context;
-  if (source === undefined)
-    return failure('INVALID_CONFIG', `Broker ${config.nodeId} has no remote.log.restore.url. Set it on all brokers.`);
-  const dryRun: RestorePass = { ...context, source, request, report, isDryRun: true };
+export async function restoreCluster(dryRun: RestorePass): Promise<Result<Summary>> {
   const accepted = await checkTarget(dryRun);
-  if (!accepted.ok) return accepted;
-  const checked = await runPass(dryRun);
-  const summary = checked.ok && !request.validateOnly ? await runPass({ ...dryRun, isDryRun: false }) : checked;
-  if (!summary.ok) return summary;
-  report.add({ case: 'summary', value: summary.value });
-  return success(undefined);
+  const checked = accepted.ok ? await runPass(dryRun) : accepted;
+  return checked.ok && !dryRun.request.validateOnly ? runPass({ ...dryRun, isDryRun: false }) : checked;
 }
 
 async function checkTarget(pass: RestorePass): Promise<Result<void>> {
@@ -62,14 +46,17 @@ async function checkTarget(pass: RestorePass): Promise<Result<void>> {
 }
 
 async function runPass(pass: RestorePass): Promise<Result<Summary>> {
-  const loaded = await loadBackup(pass);
+  const loaded = await loadBackup(pass, pass.image().restore?.recoveryPoint);
   if (!loaded.ok) return loaded;
   const begun = await begin(pass, loaded.value);
   if (!begun.ok) return begun;
   const backup = begun.value;
   const { metadata } = backup;
-  const topics = await planTopics(pass, metadata);
+  const topics = await planTopics(pass, backup);
   if (!topics.ok) return topics;
+  const named = checkTopicNames(pass.image(), topics.value);
+  if (!named.ok) return named;
+  if (backup.point !== undefined) await warnOfGroups(pass, backup.point, topics.value);
   // ACLs precede the topics that they protect, and users come last, so that their clients find a complete cluster.
   const acls = await restoreAcls(pass, metadata);
   if (!acls.ok) return acls;
@@ -79,7 +66,7 @@ async function runPass(pass: RestorePass): Promise<Result<Summary>> {
   if (!quotas.ok) return quotas;
   const schemas = await restoreSchemas(pass, backup);
   if (!schemas.ok) return schemas;
-  const restorer = new TopicRestorer(pass, backup);
+  const restorer = new TopicRestorer(pass, backup.point);
   const restored = await restorer.restore(topics.value);
   if (!restored.ok) return restored;
   const users = await restoreUsers(pass, metadata);
@@ -87,9 +74,7 @@ async function runPass(pass: RestorePass): Promise<Result<Summary>> {
   const completed = pass.isDryRun ? success(null) : await complete(pass, backup);
   if (!completed.ok) return completed;
   return success({
-    sourceUrl: pass.source.url,
-    ...uploadTimes(backup),
-    encrypted: metadata.isEncrypted,
+    ...backupSummary(pass, backup),
     topicCount: topics.value.length,
     groupCount: restorer.offsets.groups.size,
     clampedCount: restorer.offsets.clampedCount,
@@ -97,20 +82,7 @@ async function runPass(pass: RestorePass): Promise<Result<Summary>> {
     aclCount: acls.value,
     quotaCount: quotas.value,
     schemaRecordCount: schemas.value,
-    dataLossCount: pass.report.dataLossCount,
   });
-}
-
-/** No single time describes a backup: an old upload of offsets or schemas may be outdated, or may be of an idle partition. */
-function uploadTimes({ timeMs, offsetsTimesMs, schemas }: LoadedBackup) {
-  const [oldestMs] = offsetsTimesMs;
-  const newestMs = offsetsTimesMs.at(-1);
-  return {
-    backupTime: timestampFromMs(timeMs),
-    ...(oldestMs !== undefined && { oldestOffsetsTime: timestampFromMs(oldestMs) }),
-    ...(newestMs !== undefined && { newestOffsetsTime: timestampFromMs(newestMs) }),
-    ...(schemas !== undefined && { schemasTime: timestampFromMs(schemas.timeMs) }),
-  };
 }
 
 /** Records that the restore has begun, and takes the source's objects over if requested. Returns the backup to restore. */
@@ -128,7 +100,7 @@ async function begin(pass: RestorePass, backup: LoadedBackup): Promise<Result<Lo
   const owned = await ownership.takeOverOwner();
   if (!owned.ok) return owned;
   // A source that is still running checks the owner before every deletion, so what is listed from now on stays.
-  const last = await loadBackup(pass);
+  const last = await loadBackup(pass, backup.point?.name ?? '');
   const stillTolerated = checkDataLoss(pass);
   return stillTolerated.ok ? last : stillTolerated;
 }
@@ -145,17 +117,12 @@ async function complete(pass: RestorePass, backup: LoadedBackup): Promise<Result
   return updateState(pass, backup, true);
 }
 
-function checkDataLoss({ isDryRun, request, report }: RestorePass): Result<void> {
-  if (isDryRun || request.allowDataLoss || report.dataLossCount === 0) return success(undefined);
-  const message = `Objects of the source are missing or corrupt; see the warnings. Repair them, or restore what is intact with --allow-data-loss.`;
-  return failure('CORRUPT_MESSAGE', message);
-}
-
 async function updateState(pass: RestorePass, backup: LoadedBackup, isComplete: boolean): Promise<Result<null>> {
   const response = await change(pass, updateRestoreRpc, {
     sourceUrl: pass.source.url,
     generation: backup.generation + 1,
     isComplete,
+    recoveryPoint: backup.point?.name ?? '',
     nextProducerId: producerId(backup.metadata.nextProducerId + PRODUCER_ID_STEP),
     validateOnly: pass.isDryRun,
   });

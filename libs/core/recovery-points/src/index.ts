@@ -1,0 +1,12 @@
+export { continuedSegments } from './continued-segments';
+export { overtakenPartitions } from './overtaken-partitions';
+export {
+  backupRange,
+  partitionKey,
+  type BackupSegment,
+  type CompactedBackup,
+  type PartitionBackup,
+  type TieredBackup,
+} from './partition-backup';
+export { expiredPoints, isPointOverdue, parsePointName, pointName, pointRank } from './point-names';
+export { topicProtection, type Protection } from './protection';

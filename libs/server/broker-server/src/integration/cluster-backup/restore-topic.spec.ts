@@ -1,0 +1,110 @@
+import { testUuid, TOPIC } from '@milena/replica-manager/testing';
+import { BACKUP_INTERVAL_MS, BackupFixture } from '../../testing/backup-fixture';
+import { DELETE_DELAY_MS, STORE_URL } from '../../testing/tiered-fixture';
+
+const RETENTION_MS = 5 * BACKUP_INTERVAL_MS;
+const TABLE_ID = testUuid(70);
+
+/** A cluster with the tiered `TOPIC` and the compacted topic `table`. Its last point has a, and b is uploaded later. */
+async function runningCluster() {
+  const cluster = await new BackupFixture({ 'remote.log.backup.retention.ms': `${RETENTION_MS}` }).startWithTopic([1]);
+  await cluster.createPlainTopic('table', 70, { 'cleanup.policy': 'compact' });
+  await cluster.append('table', [['k', 'a']]);
+  await cluster.produced(1, ['a']);
+  await cluster.commit('billing', 1);
+  const pointMs = await cluster.makePoint();
+  await cluster.writeSegments('b');
+  await cluster.time.advance(1_000);
+  return Object.assign(cluster, { pointMs });
+}
+
+async function deleteTopics(cluster: BackupFixture): Promise<void> {
+  cluster.log.append([TOPIC.id, TABLE_ID].map((topicId) => ({ type: 'RemoveTopicRecord', topicId })));
+  await cluster.time.advance(100);
+}
+
+const keysOf = ({ objectService }: BackupFixture, ...ids: readonly string[]) =>
+  objectService.keys(STORE_URL).filter((key) => !key.startsWith('backup/') && ids.some((id) => key.includes(id)));
+
+async function deletedNames(cluster: BackupFixture) {
+  const described = await cluster.time.resolve(cluster.backup().describePoints());
+  return described.ok ? described.value.deletedTopics.map(({ name }) => name) : described;
+}
+
+describe('the restore of one topic', () => {
+  it('brings a deleted topic back with all uploaded records and its offsets, also after a restart', async () => {
+    const cluster = await runningCluster();
+    await deleteTopics(cluster);
+    await cluster.time.advance(RETENTION_MS / 2);
+    cluster.kill(1);
+    await cluster.start(1);
+    await cluster.time.advance(RETENTION_MS / 4);
+    expect(await deletedNames(cluster)).toEqual(['events', 'table']);
+    for (const topic of [TOPIC.name, 'table'])
+      expect(await cluster.restore({ topic })).toMatchObject({ error: undefined, losses: [] });
+    expect(await cluster.committed('billing')).toMatchObject({ offset: 1 });
+    await cluster.append(TOPIC.name, [['k', 'c']]);
+    // The copies do not depend on the objects of the deleted topics.
+    await cluster.time.advance(2 * RETENTION_MS);
+    expect(keysOf(cluster, TOPIC.id, TABLE_ID)).toEqual([]);
+    expect(await cluster.records(TOPIC.name)).toEqual(['0 null=a', '1 null=b', '2 k=c']);
+    expect(await cluster.records('table')).toEqual(['0 k=a']);
+    expect(await cluster.restore({ verify: true, checksums: true })).toMatchObject({ error: undefined });
+    expect(cluster.log.image.remoteTombstones.size).toBe(0);
+  });
+
+  it('copies a live topic as of an earlier point, only under another name, and without group offsets', async () => {
+    const cluster = await runningCluster();
+    await cluster.append('table', [['k', 'b']]);
+    await cluster.makePoint();
+    await cluster.time.advance(5 * DELETE_DELAY_MS);
+    expect((await cluster.restore({ topic: 'table' })).error?.code).toBe('TOPIC_ALREADY_EXISTS');
+    for (const topic of [TOPIC.name, 'table']) {
+      const { summary } = await cluster.restore({ topic, newTopic: `${topic}-old`, asOfMs: cluster.pointMs });
+      expect(summary).toMatchObject({ topicCount: 1, groupCount: 0 });
+    }
+    expect([await cluster.records('events-old'), await cluster.records('table-old')]).toEqual([
+      ['0 null=a'],
+      ['0 k=a'],
+    ]);
+  });
+
+  it('brings back a tiered topic that has lived between two points', async () => {
+    const cluster = await runningCluster();
+    await cluster.createPlainTopic('brief', 71, { 'remote.storage.enable': 'true', 'remote.upload.interval.ms': '1' });
+    await cluster.append('brief', [['k', 'a']]);
+    await cluster.time.advance(6_000);
+    cluster.log.append([{ type: 'RemoveTopicRecord', topicId: testUuid(71) }]);
+    await cluster.time.advance(100);
+    expect((await cluster.restore({ topic: 'brief' })).error).toBeUndefined();
+    expect(await cluster.records('brief')).toEqual(['0 k=a']);
+    expect(cluster.log.image.configValue({ type: 'TOPIC', name: 'brief' }, 'remote.upload.interval.ms')).toBe('1');
+  });
+
+  it('changes nothing in a dry run, and leaves no copies after a failure', async () => {
+    const cluster = await runningCluster();
+    const before = cluster.topicKeys();
+    const request = { topic: TOPIC.name, newTopic: 'copy' };
+    expect((await cluster.restore({ ...request, validateOnly: true })).topics[0]?.partitions[0]?.endOffset).toBe(2n);
+    expect((await cluster.restore({ ...request, newTopic: 'no name' })).error?.code).toBe('INVALID_TOPIC_EXCEPTION');
+    cluster.objectService.inject({ operation: 'put', keyIncludes: '.manifest', fault: 'denied' });
+    expect((await cluster.restore(request)).error?.code).toBe('KAFKA_STORAGE_ERROR');
+    expect({ keys: cluster.topicKeys(), topic: cluster.log.image.topicByName('copy') }).toEqual({ keys: before });
+  });
+
+  it('is impossible after a purge, which deletes the objects at once and spares a live topic', async () => {
+    const cluster = await runningCluster();
+    const purge = (name: string) => cluster.time.resolve(cluster.backup().purgeDeletedTopic(name));
+    expect(await purge('table')).toMatchObject({ error: { code: 'UNKNOWN_TOPIC_OR_PARTITION' } });
+    await deleteTopics(cluster);
+    for (const name of [TOPIC.name, 'table']) expect(await purge(name)).toMatchObject({ value: { topicCount: 1 } });
+    expect(keysOf(cluster, TOPIC.id, TABLE_ID)).toEqual([]);
+    cluster.kill(1);
+    await cluster.start(1);
+    expect(await deletedNames(cluster)).toEqual([]);
+    expect((await cluster.restore({ topic: 'table', asOfMs: cluster.pointMs })).error?.message).toContain('was purged');
+    expect((await cluster.restore({ verify: true })).error).toBeUndefined();
+    await cluster.time.advance(2 * RETENTION_MS);
+    expect(cluster.uploads('purged')).toEqual([]);
+  });
+});

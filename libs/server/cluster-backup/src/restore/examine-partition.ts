@@ -1,0 +1,86 @@
+import { failure, hasRemoteRecords, success, type Result } from '@milena/model';
+import type { CompactedBackup } from '@milena/recovery-points';
+import { listObjects } from '@milena/remote-log';
+import { backupSegmentKey } from '../format/point-keys';
+import { storeFailure } from '../store-failure';
+import type { PointLogQuery } from './find-point-log';
+import type { FoundRemoteLog } from './find-remote-log';
+import type { PlannedTopic } from './plan-topics';
+import type { RestorePass } from './restore-pass';
+
+const NO_OBJECTS =
+  'It had remote records at the last backup, and has no objects now. Unless its records were deleted on purpose, the objects are lost.';
+
+/** Returns the query for the remote log of a tiered partition. */
+export function logQuery({ source, request }: RestorePass, topic: PlannedTopic, index: number): PointLogQuery {
+  const backup = topic.backups.get(index);
+  return {
+    store: source,
+    partition: { topicId: topic.sourceId, partition: index },
+    known: topic.remoteLogs.get(index),
+    point: backup?.kind === 'tiered' ? backup.state : undefined,
+    isExact: request.asOfMs > 0,
+  };
+}
+
+/** Whether a record with this timestamp exceeds the topic's `retention.ms`. */
+export function isExpired({ platform }: RestorePass, { retentionMs }: PlannedTopic, timestamp: number): boolean {
+  return retentionMs >= 0 && platform.clock.wallMs() - timestamp > retentionMs;
+}
+
+/** Reports what a tiered partition has lost. Returns whether its remote records have merely expired since the backup. */
+export function checkRemoteLog(
+  pass: RestorePass,
+  topic: PlannedTopic,
+  { partition, known, point }: PointLogQuery,
+  found: FoundRemoteLog,
+): Result<boolean> {
+  const last = (known?.version ?? -1) > (point?.version ?? -1) ? known : point;
+  const isEmptied = !hasRemoteRecords(found.state) && hasRemoteRecords(last) && found.losses.length === 0;
+  const losses = isEmptied && !isExpired(pass, topic, last?.maxTimestamp ?? -1) ? [NO_OBJECTS] : found.losses;
+  if (losses.length === 0) return success(isEmptied);
+  const reported = reportLoss(pass, { name: `${topic.name}-${partition.partition}`, ...found.state }, losses);
+  return reported.ok ? success(false) : reported;
+}
+
+/** Returns the backup of a compacted partition up to its first missing segment, and reports such a loss. */
+export async function checkCompacted(
+  pass: RestorePass,
+  topic: PlannedTopic,
+  backup: CompactedBackup,
+): Promise<Result<CompactedBackup>> {
+  const { source: store, signal } = pass;
+  const names = backup.segments.map(({ name }) => name).sort();
+  const [first, last] = [names[0], names.at(-1)];
+  if (first === undefined || last === undefined) return success(backup);
+  const listing = await listObjects(
+    { store, signal },
+    backupSegmentKey(backup, ''),
+    first.slice(0, -1),
+    backupSegmentKey(backup, last),
+  );
+  if (!listing.ok) return storeFailure(listing.error);
+  const lostAt = backup.segments.findIndex(
+    ({ name, objectBytes }) => listing.value.get(backupSegmentKey(backup, name)) !== objectBytes,
+  );
+  const lost = backup.segments[lostAt];
+  if (lost === undefined) return success(backup);
+  // The later segments would have transactions without their beginning, and lack tombstones.
+  const segments = backup.segments.slice(0, lostAt);
+  const intact = { ...backup, segments, endOffset: segments.at(-1)?.endOffset ?? backup.startOffset };
+  const loss = `The object ${backupSegmentKey(backup, lost.name)} is missing or has the wrong size.`;
+  const reported = reportLoss(pass, { name: `${topic.name}-${backup.partition}`, ...intact }, [loss]);
+  return reported.ok ? success(intact) : reported;
+}
+
+function reportLoss(
+  { report, request, isDryRun }: RestorePass,
+  { name, startOffset, endOffset }: { readonly name: string; readonly startOffset: number; readonly endOffset: number },
+  losses: readonly string[],
+): Result<void> {
+  const outcome = startOffset === endOffset ? 'without records' : `with the offsets ${startOffset} to ${endOffset - 1}`;
+  const message = `Partition ${name} ${request.verify ? 'would be' : 'is'} restored ${outcome}. ${losses.slice(0, 3).join(' ')}`;
+  report.warn(message, { dataLoss: true });
+  // The dry run has found no loss, so the source has changed since.
+  return isDryRun || request.allowDataLoss ? success(undefined) : failure('CORRUPT_MESSAGE', message);
+}

@@ -1,0 +1,138 @@
+import { failure, inBatches, randomUuid, success, type Result, type Uuid } from '@milena/model';
+import { OBJECT_KEYS_MAX } from '@milena/platform';
+import { listObjects, topicPrefix } from '@milena/remote-log';
+import { listBackups, parseBackupKey } from '../format/backup-keys';
+import { MetadataBackup, type BackupTopic } from '../format/metadata-entries';
+import { pointTimeMs } from '../format/point-keys';
+import type { KnownTopic, PointCatalog } from '../points/point-catalog';
+import { storeFailure } from '../store-failure';
+import { listPartitions } from './list-partitions';
+import { keysOf, loadPoint, readNewest, type TopicsBackup } from './load-backup';
+import { RESTORING_KEY, TopicPlanner } from './plan-topics';
+import type { RestorePass } from './restore-pass';
+import { backupSummary, checkDataLoss, type Summary } from './restore-summary';
+import { TopicRestorer } from './topic-restorer';
+
+/** A topic, and the backup that describes it. */
+interface FoundTopic extends TopicsBackup {
+  readonly topic: BackupTopic;
+}
+
+/**
+ * Restores one topic from the cluster's own backup (decision 99). It gets a new id, because brokers and clients know the
+ * former one as deleted, or as that of the live topic.
+ */
+export async function restoreTopic(dryRun: RestorePass, catalog: PointCatalog): Promise<Result<Summary>> {
+  const { request, report, platform, ownership } = dryRun;
+  const name = request.newTopic || request.topic;
+  const allowed = checkTarget(dryRun, name);
+  if (!allowed.ok) return allowed;
+  if (!(await ownership.checkAfterWait()))
+    return failure('KAFKA_STORAGE_ERROR', ownership.lastError?.message ?? 'The broker is stopping.');
+  report.progress('Reading the backup');
+  const refreshed = await catalog.refresh();
+  const found = refreshed.ok ? await findTopic(dryRun, catalog) : refreshed;
+  if (!found.ok) return found;
+  const backup = found.value;
+  const listed = await listPartitions(dryRun, topicPrefix(backup.topic.id));
+  if (!listed.ok) return listed;
+  const planner = new TopicPlanner(dryRun, backup);
+  const planned = planner.plan(backup.topic, listed.value.get(backup.topic.id));
+  if (planned.kind === 'empty')
+    return failure('POLICY_VIOLATION', `The backup did not protect topic '${request.topic}' at that time.`);
+  planner.warn();
+  const topic = { ...planned, name, id: randomUuid((count) => platform.random.bytes(count)) };
+  // A group that has never read the new name must not appear to lag behind it.
+  const point = name === request.topic ? backup.point : undefined;
+  let restorer = new TopicRestorer(dryRun, point);
+  let outcome = await restorer.restore([topic]);
+  if (outcome.ok && !request.validateOnly) {
+    const pass = { ...dryRun, isDryRun: false };
+    restorer = new TopicRestorer(pass, point);
+    outcome = checkDataLoss(pass);
+    if (outcome.ok) outcome = await restorer.restore([topic]);
+    // After a request whose response was lost, the topic may exist although the image lacks it.
+    const isAbsent = !restorer.hasCreated || (pass.image().topicByName(name)?.id ?? topic.id) !== topic.id;
+    if (!outcome.ok && isAbsent) await deleteCopies(pass, topic.id);
+  }
+  if (!outcome.ok) return outcome;
+  const { groups, clampedCount } = restorer.offsets;
+  return success({ ...backupSummary(dryRun, backup), topicCount: 1, groupCount: groups.size, clampedCount });
+}
+
+function checkTarget(pass: RestorePass, name: string): Result<void> {
+  const image = pass.image();
+  if (image.restore?.isComplete === false)
+    return failure('POLICY_VIOLATION', 'The restore of the cluster is not complete.');
+  if (image.topicByName(name) === undefined) return success(undefined);
+  const message =
+    image.configValue({ type: 'TOPIC', name }, RESTORING_KEY) === undefined
+      ? `Topic '${name}' exists; a client may have created it again. Delete it, or restore under another name with --as.`
+      : `An interrupted restore has left topic '${name}' incomplete. Delete it, and repeat the restore.`;
+  return failure('TOPIC_ALREADY_EXISTS', message);
+}
+
+/** Chooses the topic of the requested point, or else the most recently deleted one of that name, or else the live one. */
+async function findTopic(pass: RestorePass, catalog: PointCatalog): Promise<Result<FoundTopic>> {
+  const { topic: name, asOfMs } = pass.request;
+  const live = catalog.topic(pass.image().topicByName(name)?.id ?? '');
+  const known = asOfMs > 0 ? undefined : (catalog.deletedTopics().find((each) => each.name === name) ?? live);
+  if (asOfMs === 0 && known === undefined) {
+    const message = `The backup has no records of topic '${name}'. \`milena backup status\` lists the deleted topics that it has.`;
+    return failure('UNKNOWN_TOPIC_OR_PARTITION', message);
+  }
+  if (known !== undefined && known.lastPoint === undefined) return findWithoutPoint(pass, known);
+  const point = await loadPoint(
+    pass,
+    catalog.names.filter((each) => each <= (known?.lastPoint ?? each)),
+  );
+  if (!point.ok) return point;
+  const topics = [...(point.value?.metadata.topics.values() ?? [])];
+  const topic = topics.find((each) => (known === undefined ? each.name === name : each.id === known.topicId));
+  if (point.value === undefined || topic === undefined)
+    return failure('UNKNOWN_TOPIC_OR_PARTITION', `The recovery point has no topic '${name}'.`);
+  if (catalog.purged.has(topic.id))
+    return failure('UNKNOWN_TOPIC_OR_PARTITION', `The deleted topic '${name}' was purged.`);
+  return success({ topic, metadata: point.value.metadata, timeMs: pointTimeMs(point.value.name), point: point.value });
+}
+
+/** A tiered topic that has lived between two points has its configs in a recent upload of the metadata, at best. */
+async function findWithoutPoint(pass: RestorePass, { topicId: id, name }: KnownTopic): Promise<Result<FoundTopic>> {
+  const { source, signal, cipher, report, platform } = pass;
+  const create = (): MetadataBackup => new MetadataBackup(cipher !== undefined);
+  const listing = await listBackups(source, signal);
+  if (!listing.ok) return storeFailure(listing.error);
+  for (const key of keysOf(listing.value, 'metadata')) {
+    const upload = await readNewest(pass, [key], create);
+    if (!upload.ok) return upload;
+    const topic = upload.value?.content.topics.get(id);
+    if (upload.value !== undefined && topic !== undefined)
+      return success({
+        topic,
+        metadata: upload.value.content,
+        timeMs: parseBackupKey(key)?.timeMs ?? 0,
+        point: undefined,
+      });
+  }
+  report.warn(
+    `The backup has the records of topic '${name}', but not its definition. It gets retention.ms=-1 and default configs, and may lack partitions that were empty.`,
+  );
+  const metadata = create();
+  const entries = new Map([
+    ['remote.storage.enable', 'true'],
+    ['cleanup.policy', 'delete'],
+    ['retention.ms', '-1'],
+  ]);
+  metadata.setConfig({ type: 'TOPIC', name }, entries);
+  const topic = { name, id, partitionCount: 1, replicationFactor: 3, leaderEpoch: 0, remoteLogs: new Map() };
+  return success({ topic, metadata, timeMs: Math.floor(platform.clock.wallMs()), point: undefined });
+}
+
+/** Deletes what a failed restore has copied for a topic that was not created. Health reports what remains. */
+async function deleteCopies(pass: RestorePass, topicId: Uuid): Promise<void> {
+  const listing = await listObjects(pass, topicPrefix(topicId));
+  for (const keys of listing.ok ? inBatches(listing.value.keys(), OBJECT_KEYS_MAX, () => 1) : []) {
+    const deleted = await pass.store.delete(keys, pass.signal);
+    if (!deleted.ok) return;
+  }
+}
