@@ -73,6 +73,7 @@ export function gateStages(): Stage[] {
         sim(`--profile schema-registry --seeds 10 ${from} --minutes 1`),
         sim(`--profile tiered-storage --seeds 12 ${from} --minutes 1`),
         sim(`--profile tiering-operator --seeds 15 ${from} --minutes 1`),
+        sim(`--profile backup --seeds 15 ${from} --minutes 1`),
         sim(`--profile mirror --seeds 10 ${from} --minutes 1`),
         sim(`--profile balancing --seeds 10 ${from} --minutes 1`),
         sim(`--profile machines --seeds 4 ${from} --minutes 1`),
@@ -123,6 +124,7 @@ export function fullStages(): Stage[] {
       }),
     },
     { name: 'simulation-tiered-storage', steps: profiles({ 'tiered-storage': 1_000, 'tiering-operator': 1_000 }) },
+    { name: 'simulation-backup', steps: profiles({ backup: 1_000 }) },
     { name: 'simulation-mirror', steps: profiles({ mirror: 1_000 }) },
     ...Array.from({ length: CLUSTER_PARTS }, (_, part) => ({
       name: `simulation-cluster-${part + 1}`,

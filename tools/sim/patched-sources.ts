@@ -3,6 +3,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin } from 'esbuild';
 import { applyPatches, locate, type LocatedPatch } from './apply-patches.ts';
+import { BACKUP_BUGS } from './patches/backup.ts';
 import { BALANCING_BUGS } from './patches/balancing.ts';
 import { BROKER_BUGS } from './patches/broker.ts';
 import { KAFKA_CLIENT_BUGS } from './patches/kafka-client.ts';
@@ -27,6 +28,7 @@ export const PATCHED_BUGS = [
   ...KAFKA_CLIENT_BUGS,
   ...SCHEMA_REGISTRY_BUGS,
   ...TIERED_STORAGE_BUGS,
+  ...BACKUP_BUGS,
   ...MIRROR_BUGS,
   ...WRITER_BUGS,
   ...ZOOKEEPER_BUGS,

@@ -48,8 +48,8 @@ export const TIERED_STORAGE_BUGS: PatchedBug[] = [
     {
       file: 'replica-manager/src/tiering/partition-tiering.ts',
       after: 'uploadSource(this.uploadOffset,',
-      find: "this.replica.readableEnd('committed')",
-      replace: "this.replica.readableEnd('uncommitted')",
+      find: "replica.readableEnd('committed')",
+      replace: "replica.readableEnd('uncommitted')",
     },
   ),
   tiering('KAFKA-17801 an index lacks the aborts whose marker comes later', {

@@ -10,6 +10,7 @@ export type ProfileName =
   | 'schema-registry'
   | 'tiered-storage'
   | 'tiering-operator'
+  | 'backup'
   | 'mirror'
   | 'balancing'
   | 'machines'

@@ -1,5 +1,6 @@
 import { PLANTED_BUGS, type PlantedBug } from './planted-bugs';
 import type { ProfileName } from './profile-name';
+import { runBackupSeed } from './profiles/backup-profile';
 import { runBalancingSeed } from './profiles/balancing-profile';
 import { runBitRotSeed } from './profiles/bit-rot-profile';
 import { runClusterSeed } from './profiles/cluster-profile';
@@ -43,6 +44,7 @@ export const PROFILES: readonly Profile[] = [
   profile('schema-registry', runSchemaRegistrySeed),
   profile('tiered-storage', runTieredStorageSeed),
   profile('tiering-operator', runTieringOperatorSeed),
+  profile('backup', runBackupSeed),
   profile('mirror', runMirrorSeed),
   profile('balancing', runBalancingSeed),
   profile('machines', runMachinesSeed),

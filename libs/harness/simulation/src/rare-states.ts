@@ -146,6 +146,15 @@ const OF_TIERING = [
   'a lookup by time ended in the remote log',
 ] as const;
 
+/** Rare states of recovery points. */
+const OF_BACKUP = [
+  'a recovery point was abandoned',
+  'a log start passed the offsets of a point',
+  'a point had a new partition',
+  'a compacted partition had several backup segments',
+  'a compacted partition was uploaded again',
+] as const;
+
 /** Rare states of mirror topics. */
 const OF_MIRRORS = [
   'a mirror fetched a compacted batch',
@@ -230,6 +239,7 @@ export const RARE_STATES = {
     'a cluster was restored without manifests',
     'a remote log stayed after tiering was turned off',
   ],
+  backup: [...FAULT_MARKS, ...OF_BACKUP],
   mirror: [...FAULT_MARKS, ...MACHINE_FAULT_MARKS, ...OF_MIRRORS],
   balancing: [...FAULT_MARKS, ...OF_BALANCING],
   machines: [

@@ -1,3 +1,4 @@
+import { POINTS_PREFIX } from '@milena/cluster-backup';
 import type { ObjectStore, StoreResult } from '@milena/platform';
 import type {
   MemoryObjectService,
@@ -144,7 +145,7 @@ export class ObjectStoreFaults {
       return { landsAfterMs: this.#random.fraction() * (this.deleteDelayMs - latencyMs) };
     }
     if (fault !== 'corrupt') return fault;
-    if (operation !== 'put' || !key.startsWith(TOPICS_PREFIX)) return undefined;
+    if (operation !== 'put' || !mayBeCorrupted(key)) return undefined;
     // The request takes effect after half of its latency.
     world.time.timers.after(latencyMs * 0.6, () => {
       const size = service.objects.get(`${STORE_URL}/${key}`)?.length;
@@ -156,11 +157,16 @@ export class ObjectStoreFaults {
   }
 
   #downloaded(key: string, result: StoreResult<Buffer>): StoreResult<Buffer> {
-    const bytes = result.ok && key.startsWith(TOPICS_PREFIX) ? result.value : undefined;
+    const bytes = result.ok && mayBeCorrupted(key) ? result.value : undefined;
     if (bytes === undefined || bytes.length === 0 || !this.#random.chance(this.#rate / 4)) return result;
     this.options.world.mark('a download had a flipped bit');
     const position = this.#random.below(bytes.length);
     bytes.writeUInt8(bytes.readUInt8(position) ^ 1, position);
     return result;
   }
+}
+
+/** Whether a key is that of a remote log's object, a backup segment or a recovery point. */
+function mayBeCorrupted(key: string): boolean {
+  return [TOPICS_PREFIX, 'compacted/', POINTS_PREFIX].some((prefix) => key.startsWith(prefix));
 }

@@ -64,12 +64,13 @@ const BROKER_KEYS = {
   'share.coordinator.snapshot.update.records.per.snapshot': '10',
 } as const;
 
-/** Remote segments and manifests are tiny, and yet have several chunks and pages. */
+/** Remote segments, manifests and backups are tiny, and yet have several chunks, pages and segments. */
 const BROKER_LIMITS = {
   ...DEFAULT_BROKER_LIMITS,
   remoteChunkBytes: 300,
   remoteSegmentsPerPage: 3,
   remoteSweepIntervalMsMax: 3_000,
+  backupSegmentBytes: 600,
 };
 
 /** No client authenticates in the simulation, so the SCRAM keys need no real derivation. */

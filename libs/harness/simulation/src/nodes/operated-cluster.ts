@@ -21,7 +21,8 @@ const BROKER_KEYS = {
   'remote.log.storage.system.enable': 'true',
   'remote.log.storage.retry.timeout.ms': '1000',
   'remote.log.delete.delay.ms': '200',
-  'remote.log.backup.interval.ms': '4000',
+  'remote.log.backup.interval.ms': '1000',
+  'remote.log.backup.retention.ms': '0',
   'log.retention.check.interval.ms': '300',
 };
 

@@ -5,15 +5,16 @@ import { createMemoryObjectService, type SeededRandom } from '@milena/platform/t
 import { findUnhealthy } from '../checkers/find-unhealthy';
 import { checkReplicasMatch } from '../checkers/partition-replicas';
 import { createQuorumCheckers, type QuorumCheckers } from '../checkers/quorum-checkers';
-import { STORE_URL, StoredObjects } from '../checkers/tiering/stored-objects';
+import { StoredObjects } from '../checkers/tiering/stored-objects';
 import { TieringCheckers } from '../checkers/tiering/tiering-checkers';
 import { findBacklog, findLostMarker, type TieredCluster } from '../checkers/tiering/tiering-progress';
 import { drawDurabilityGuarantee, type DurabilityGuarantee } from '../durability-guarantee';
 import { ClusterFaults } from '../faults/cluster-faults';
-import { LeaderLosses, REPLICA_LAG_MS, SESSION_MS } from '../faults/leader-losses';
-import { ObjectStoreFaults, STORE_TIMEOUT_MS } from '../faults/object-store-faults';
+import { LeaderLosses } from '../faults/leader-losses';
+import { ObjectStoreFaults } from '../faults/object-store-faults';
 import { createClusterNodes, type ClusterNodes } from '../nodes/cluster-nodes';
 import { drawDiskReads } from '../nodes/disk-reads';
+import { SESSION_KEYS, TIERING_KEYS } from '../nodes/tiering-keys';
 import type { SeedReport } from '../seed-report';
 import { untilDone, untilNone } from '../until-done';
 import { TieredTraffic } from '../workload/tiering/tiered-traffic';
@@ -30,21 +31,6 @@ const CHECK_STATE_EVERY_MS = 1_000;
 const RECOVERY_MS = 15_000;
 /** A timestamp this far ahead of a broker's clock expires, and its objects are deleted, within `RECOVERY_MS`. */
 const DUE_WITHIN_MS = 5_000;
-
-const SESSION_KEYS = { 'broker.session.timeout.ms': `${SESSION_MS}`, 'broker.heartbeat.interval.ms': '300' };
-const BROKER_KEYS = {
-  ...SESSION_KEYS,
-  'replica.lag.time.max.ms': `${REPLICA_LAG_MS}`,
-  'replica.fetch.wait.max.ms': '300',
-  'remote.log.storage.system.enable': 'true',
-  'remote.log.storage.url': STORE_URL,
-  'remote.log.storage.timeout.ms': `${STORE_TIMEOUT_MS}`,
-  'remote.log.storage.retry.timeout.ms': '1000',
-  'remote.log.unexplained.retention.ms': '2000',
-  'remote.log.manager.task.interval.ms': '200',
-  'remote.log.backup.interval.ms': '4000',
-  'log.retention.check.interval.ms': '200',
-};
 
 type Run = (forMs: number) => Promise<void>;
 
@@ -164,7 +150,9 @@ class TieredStorageCluster {
       controllerKeys: () => SESSION_KEYS,
       brokerKeys: {
         ...reads.brokerKeys,
-        ...BROKER_KEYS,
+        ...TIERING_KEYS,
+        'remote.log.backup.interval.ms': '2000',
+        'remote.log.backup.retention.ms': '0',
         'remote.log.delete.delay.ms': `${this.#storeFaults.deleteDelayMs}`,
         'follower.fetch.last.tiered.offset.enable': `${startsAtEnd}`,
       },

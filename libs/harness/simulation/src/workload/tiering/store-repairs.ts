@@ -42,7 +42,9 @@ export function resumeRetention(cluster: OperatedCluster): Promise<void> {
 /** Makes every broker upload its parts of the backup, until all succeed. */
 export function backUp(cluster: OperatedCluster): Promise<void> {
   return cluster.untilNone(async () => {
-    const statuses = await Promise.all(cluster.brokers.map(async ({ server }) => server?.backup?.backUp()));
+    const statuses = await Promise.all(
+      cluster.brokers.map(async ({ server }) => (await server?.backup?.backUp())?.status),
+    );
     const problem = statuses.map((status) => (status ? status.error + status.suspendedReason : 'down')).join('');
     return problem === '' ? undefined : `the backup fails (${problem})`;
   });
@@ -56,7 +58,8 @@ export async function restore(
   const restores = brokers[0]?.server?.backup?.restores;
   if (restores === undefined) return DOWN;
   const flags = { validateOnly: false, takeOver: true, allowDataLoss, unlimitedRetention: false };
-  const started = restores.start({ principal: 'User:simulation', remoteAddress: 'outside:1', ...flags });
+  const ofCluster = { asOfMs: 0, topic: '', newTopic: '', verify: false, checksums: false };
+  const started = restores.start({ principal: 'User:simulation', remoteAddress: 'outside:1', ...flags, ...ofCluster });
   if (!started.ok) return started;
   while (restores.isRunning) await sleep(world.time.timers, 50);
   return restores.read({ ...started.value, position: Number.MAX_SAFE_INTEGER });

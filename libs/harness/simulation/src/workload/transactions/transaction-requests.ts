@@ -45,6 +45,15 @@ export interface Identity {
   readonly producerEpoch: number;
 }
 
+/** A record of a transaction. */
+interface TransactionalRecord {
+  /** Null for a tombstone. */
+  readonly value: string | null;
+  readonly sequence: number;
+  /** Default: the result of `keyOf`. */
+  readonly key?: string;
+}
+
 /** The error of one attempt. `isCurrent` is false if a deposed coordinator may have responded from stale state. */
 export interface Attempt {
   readonly error: ErrorName;
@@ -99,14 +108,17 @@ export class TransactionRequests {
   produce(
     identity: Identity,
     { topic, partition }: TopicPartition,
-    { value, sequence }: { readonly value: string; readonly sequence: number },
-  ): () => Promise<Attempt | undefined> {
+    record: TransactionalRecord,
+  ): () => Promise<(Attempt & { readonly baseOffset: number }) | undefined> {
     const { client, world, name, version, keyOf } = this.options;
     const { producerEpoch } = identity;
+    const { value, sequence, key = keyOf?.(value ?? '') } = record;
     const records = encodeBatch({
       baseOffset: ZERO_OFFSET,
       partitionLeaderEpoch: -1,
-      records: [{ value: Buffer.from(value), ...(keyOf && { key: Buffer.from(keyOf(value)) }) }],
+      records: [
+        { value: value === null ? null : Buffer.from(value), ...(key !== undefined && { key: Buffer.from(key) }) },
+      ],
       timestamp: world.time.clock.wallMs(),
       isTransactional: true,
       producerId: producerId(identity.producerId),
@@ -122,7 +134,7 @@ export class TransactionRequests {
       const error = response && errorName(response.errorCode);
       world.logger.debug('transactional Produce returned', { host: name, partition, value, producerEpoch, error });
       if (error !== 'NONE' && error !== 'CONCURRENT_TRANSACTIONS') await client.refresh([topic]);
-      return error && { error, isCurrent: true };
+      return error && { error, isCurrent: true, baseOffset: response.baseOffset };
     };
   }
 

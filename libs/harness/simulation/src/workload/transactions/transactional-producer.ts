@@ -1,5 +1,5 @@
-import type { ErrorName } from '@milena/model';
 import type { ChoiceStream } from '../../choices/choice-stream';
+import { retryTransactional } from './retry-transactional';
 import type { TransactionHistory } from './transaction-history';
 import {
   TransactionRequests,
@@ -33,16 +33,6 @@ interface TransactAction {
 const ROLL_MS = 1_100;
 /** Longer than `log.cleaner.backoff.ms`. */
 const CLEANER_MS = 600;
-
-/** Errors that mean that the producer cannot continue its transaction. */
-const FATAL: ReadonlySet<ErrorName> = new Set<ErrorName>([
-  'INVALID_PRODUCER_EPOCH',
-  'INVALID_PRODUCER_ID_MAPPING',
-  'INVALID_TXN_STATE',
-  'OUT_OF_ORDER_SEQUENCE_NUMBER',
-  'PRODUCER_FENCED',
-  'TRANSACTION_ABORTABLE',
-]);
 
 /**
  * Writes to several partitions in transactions, one after the other, until stopped. With `transaction.version` 1 the producer
@@ -213,14 +203,7 @@ export class TransactionalProducer {
     return (await this.#retry(send)).error === 'NONE';
   }
 
-  /** Retries until the request succeeds or fails for good. The error of a deposed coordinator proves nothing. */
-  async #retry<Outcome extends Attempt>(send: () => Promise<Outcome | undefined>): Promise<Outcome> {
-    for (;;) {
-      const outcome = await send();
-      if (outcome !== undefined && (outcome.error === 'NONE' || (outcome.isCurrent && FATAL.has(outcome.error)))) {
-        return outcome;
-      }
-      await this.options.client.pause(25);
-    }
+  #retry<Outcome extends Attempt>(send: () => Promise<Outcome | undefined>): Promise<Outcome> {
+    return retryTransactional(this.options.client, 25, send);
   }
 }
