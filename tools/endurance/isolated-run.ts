@@ -54,7 +54,14 @@ interface StartedRun extends Run {
   links: Awaited<ReturnType<typeof startMirrorLinks>> | undefined;
 }
 
-/** Lets the clients finish, reads all topics and schemas again, and compares the replicas. */
+async function verifyBackup({ operator }: Cluster) {
+  print('verify the backup');
+  const { code, stdout, stderr } = await operator.milena(['backup', 'verify', '--checksums'], { anyExit: true });
+  logs.open('backup-verify')(`${stdout}${stderr}`);
+  return code === 0 ? [] : [{ message: `milena backup verify exited with ${code}: ${stderr}` }];
+}
+
+/** Lets the clients finish, reads all topics and schemas again, verifies the backup, and compares the replicas. */
 async function audit({ cluster, clients, links }: StartedRun) {
   print('audit');
   clients.send('stop-writing');
@@ -76,6 +83,7 @@ async function audit({ cluster, clients, links }: StartedRun) {
   await links?.audit();
   clients.stop();
   await cluster.waitUntilHealthy();
+  const backup = cluster.store === undefined ? [] : await verifyBackup(cluster);
   for (const node of cluster.nodes) node.signal('SIGSTOP');
   await sleepSeconds(0.5);
   const tiering = cluster.store === undefined ? [] : checkTiering(cluster, history, await cluster.store.objects());
@@ -83,6 +91,7 @@ async function audit({ cluster, clients, links }: StartedRun) {
     ...checkReplicas(cluster, variant.topics),
     ...checkMaintenance(cluster.withRole('controller'), history, plannedMinutesOf(completedSteps)),
     ...tiering,
+    ...backup,
   ];
 }
 

@@ -1,6 +1,8 @@
 // Runs one step of the schedule, and waits until the cluster and the clients have recovered from it.
+import { valueOf } from '../conformance/harness/clients/metrics-page.ts';
 import { ACKS_1_TOPIC } from './clients/workload.ts';
 import type { Cluster, PartitionState } from './cluster/cluster.ts';
+import { monitorOf } from './cluster/milena.ts';
 import type { Node } from './cluster/node.ts';
 import { EVENTS, isolatedBrokerIds, partitionsAtRisk, type PlacedEvent } from './events/events.ts';
 import { DISTURBANCES, type Effect, type History } from './history.ts';
@@ -172,6 +174,19 @@ async function deleteUnexplainedObjects({ cluster, history, timeline, print }: R
   await cluster.operator.milena(['config', 'set', 'broker', 'default', '--delete', key]);
 }
 
+/** Waits for a recovery point that has begun since the last fault ended. */
+function waitForRecoveryPoint({ cluster, timeline }: Run) {
+  const healedAt = timeline.findLast(({ type }) => type === 'fault')?.healedAt ?? 0;
+  return waitFor(async () => {
+    for (const node of cluster.withRole('broker')) {
+      const { text } = await cluster.operator.request(`${monitorOf(node)}/metrics`);
+      if ((valueOf(text, 'milena_backup_recovery_point_timestamp_seconds') ?? 0) * 1000 > healedAt) return undefined;
+    }
+    await sleepSeconds(2);
+    return 'the backup has no recovery point since the last fault';
+  });
+}
+
 /** Describes a disturbance within the last `LULL_MS`; undefined if there is none. */
 function recentDisturbance(history: History) {
   const latest = DISTURBANCES.flatMap((type) => history.of(type).slice(-1));
@@ -182,6 +197,7 @@ function recentDisturbance(history: History) {
 async function runQuietPeriod(run: Run, seconds: number) {
   const { cluster, history, clients } = run;
   clients.setQuiet(true);
+  if (cluster.store !== undefined) await waitForRecoveryPoint(run);
   await deleteStrayDirectories(run);
   await deleteUnexplainedObjects(run);
   let before: string[] = [];

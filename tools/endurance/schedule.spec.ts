@@ -21,6 +21,14 @@ it('measures a failover in every run', () => {
   for (const seed of SEEDS) expect(eventsOf({ seed, minutes: 2 })[0]!.kind).toBe('failover');
 });
 
+it('restores deleted topics within the first four steps of a run of ten minutes, and not in a run of two', () => {
+  const restore = { events: [{ kind: 'restore-topics', afterSeconds: 0 }] };
+  for (const seed of SEEDS) {
+    expect(planSchedule({ seed, minutes: 10 }).slice(0, 4)).toContainEqual(restore);
+    expect(planSchedule({ seed, minutes: 2 })).not.toContainEqual(restore);
+  }
+});
+
 it('plans at least the requested minutes, and fewer than ten for a run of two', () => {
   for (const seed of SEEDS) {
     expect(plannedMinutesOf(planSchedule({ seed, minutes: 10 }))).toBeGreaterThanOrEqual(10);

@@ -33,6 +33,8 @@ const QUIET_SECONDS = 60;
 const BUSY_SECONDS = 300;
 /** Planned time for the cluster and the clients to recover from a step. */
 const RECOVERY_SECONDS = 15;
+/** Planned time after which the topics are deleted and restored, once. The gate's schedule ends before. */
+const RESTORE_AFTER_SECONDS = 60;
 /** Planned time of the events that have no `seconds`, or that take much longer than those. */
 const WORK_SECONDS: Partial<Record<Kind, number>> = {
   'last-replica': 45,
@@ -44,6 +46,7 @@ const WORK_SECONDS: Partial<Record<Kind, number>> = {
   'kill-all': 15,
   'flip-bit': 20,
   'kill-store': 20,
+  'restore-topics': 40,
 };
 
 const between = (random: SeededRandom, min: number, max: number) => min + random.below(max - min + 1);
@@ -119,6 +122,7 @@ const KINDS = {
   balance: (random: SeededRandom) => ({ brokerIndex: random.below(BROKERS_PER_MACHINE) }),
   decommission: onMachine,
   'change-topics': () => ({}),
+  'restore-topics': () => ({}),
 };
 
 export type Kind = keyof typeof KINDS;
@@ -149,6 +153,8 @@ const OVERLAPPABLE = new Set([
 ]);
 /** The kinds that have lost records before. They get every third step. */
 const FREQUENT_KINDS: Kind[] = ['last-replica', 'brief-cut'];
+/** The kinds that have their own places in the schedule. */
+const PLACED_KINDS: Kind[] = [...FREQUENT_KINDS, 'failover', 'restore-topics'];
 
 /** Draws without replacement and reshuffles when empty, so that a run of moderate length meets every item. */
 function deck<const Item>(random: SeededRandom, items: readonly Item[]) {
@@ -188,12 +194,18 @@ export function planSchedule({
     firstToReturn: deck(random, ['lossy', 'lossy', 'lossy', 'first', 'intact']),
   };
   const frequent = deck(random, FREQUENT_KINDS);
-  const other = deck(random, only ?? EVENT_KINDS.filter((kind) => ![...FREQUENT_KINDS, 'failover'].includes(kind)));
+  const other = deck(random, only ?? EVENT_KINDS.filter((kind) => !PLACED_KINDS.includes(kind)));
   const draw = (kind: Kind, afterSeconds: number): Event => ({ kind, afterSeconds, ...KINDS[kind](random, decks) });
   const steps: Step[] = [];
   let elapsedSeconds = 0;
   let busySeconds = 0;
+  let isRestorePending = only === undefined;
   for (let index = random.below(3); steps.length === 0 || elapsedSeconds < minutes * 60 - QUIET_SECONDS; index += 1) {
+    // This step draws nothing and adds to the requested length, so it does not change the other steps of a seed.
+    if (isRestorePending && elapsedSeconds >= RESTORE_AFTER_SECONDS) {
+      steps.push({ events: [draw('restore-topics', 0)] });
+      isRestorePending = false;
+    }
     const isNearEnd = elapsedSeconds > minutes * 60 - 3 * QUIET_SECONDS;
     if (busySeconds >= BUSY_SECONDS && !isNearEnd) {
       steps.push({ quietSeconds: QUIET_SECONDS });

@@ -6,8 +6,9 @@ import { History } from '../history.ts';
 import { checkTiering } from './check-tiering.ts';
 
 const topic = TIERED_TOPICS[0]!;
+const BACKUP = ['backup/points/1', 'compacted/id/0/name'];
 
-function findings({ logStart = 0, segment = '00000000000000000100.log', keys = ['backup/metadata'], heartbeats = 2 }) {
+function findings({ logStart = 0, segment = '00000000000000000100.log', keys = BACKUP, heartbeats = 2 }) {
   const directory = mkdtempSync(join(tmpdir(), 'milena-tiering-'));
   mkdirSync(join(directory, `${topic}-0`));
   writeFileSync(join(directory, `${topic}-0`, segment), '');
@@ -29,8 +30,9 @@ it('passes a partition whose start is only in the store', () => expect(findings(
 it.each([
   [{ logStart: 100 }, 'has lost its records below offset 100'],
   [{ segment: '00000000000000000000.log' }, 'has deleted no local segment'],
-  [{ keys: ['owner.json'] }, 'has no backup'],
-  [{ keys: ['backup/metadata', 'topics/id/0/name.1.unexplained'] }, 'has an unexplained segment'],
+  [{ keys: BACKUP.slice(1) }, 'has no backup below backup/points/'],
+  [{ keys: BACKUP.slice(0, 1) }, 'has no backup below compacted/'],
+  [{ keys: [...BACKUP, 'topics/id/0/name.1.unexplained'] }, 'has an unexplained segment'],
   [{ heartbeats: 0 }, 'has 0 heartbeats'],
   [{ heartbeats: 6 }, 'has 6 heartbeats'],
 ])('fails %j', (state, message) => expect(findings(state)).toEqual([expect.stringContaining(message)]));

@@ -9,6 +9,8 @@ import type { ReplicaLogs } from './check-replicas.ts';
 
 /** The store has two heartbeats, and one more for each deletion in a row that has failed or is still to come. */
 const HEARTBEATS_MAX = 5;
+/** The recovery points, and the records of the compacted topic. */
+const BACKUP_PREFIXES = ['backup/points/', 'compacted/'];
 
 /**
  * Call it after the audit.
@@ -24,7 +26,8 @@ export function checkTiering(cluster: ReplicaLogs, history: History, objects: { 
         problems.push(`broker-${id} has deleted no local segment of ${partition}`);
     }
   }
-  if (!objects.some(({ key }) => key.startsWith('backup/'))) problems.push('the object store has no backup');
+  for (const prefix of BACKUP_PREFIXES.filter((each) => !objects.some(({ key }) => key.startsWith(each))))
+    problems.push(`the object store has no backup below ${prefix}`);
   // No event of the schedule forks a partition's history, so a leader can prove every failed upload to be redundant.
   for (const { key } of objects.filter((each) => each.key.endsWith('.unexplained')))
     problems.push(`the object store has an unexplained segment: ${key}`);

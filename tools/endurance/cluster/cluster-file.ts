@@ -12,9 +12,13 @@ const SMALL_FILES = {
   'metadata.log.max.record.bytes.between.snapshots': 64 * 1024,
   'metadata.log.segment.ms': 60_000,
   'metadata.max.retention.ms': 120_000,
+  'remote.log.backup.retention.ms': 180_000,
 };
 
-/** The keys of tiered storage. The cache is so small that old records come from the store again. */
+/**
+ * The keys of tiered storage. The cache is so small that old records come from the store again, and recovery points and
+ * deleted topics expire within a run.
+ */
 function tieredStorage(store: NonNullable<Cluster['store']>) {
   return {
     'remote.log.storage.system.enable': true,

@@ -10,6 +10,7 @@ import { chooseMachines, lastReplica } from './last-replica.ts';
 import { cut, delay } from './network-events.ts';
 import * as operator from './operator-events.ts';
 import { jumpClock, killAll, killBroker, pauseBroker, PROCESS_FAULTS, SUPERVISOR_FAULTS } from './process-events.ts';
+import { restoreTopics } from './restore-topics.ts';
 import { killStore, storeFault } from './store-events.ts';
 
 /** An event with the `node` that is its target, and the `brokerIds` that it hits. */
@@ -130,6 +131,7 @@ export const EVENTS: Record<Kind, EventKind> = {
   balance: { run: operator.balance, effects: [], mayLoseAcks1: always },
   decommission: { run: operator.decommission, effects: [], mayLoseAcks1: always, needsSupervisor: true },
   'change-topics': { run: operator.changeTopics, effects: [], mayLoseAcks1: never },
+  'restore-topics': { run: restoreTopics, effects: [], mayLoseAcks1: never, isMilenaOnly: true },
 } satisfies { [Of in Kind]: Omit<EventKind, 'run'> & { run: (event: Running<Of>) => Promise<unknown> } };
 
 /**
