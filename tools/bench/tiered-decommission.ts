@@ -16,7 +16,7 @@ import { produceLines } from '../conformance/harness/clients/kcat.ts';
 import { startCluster, type Cluster } from '../conformance/harness/cluster.ts';
 import type { Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { expect, until } from '../conformance/harness/process.ts';
-import { startDirectoryStore } from '../conformance/harness/tiered-storage/test-store.ts';
+import { DEFAULT_BACKUP, startDirectoryStore } from '../conformance/harness/tiered-storage/test-store.ts';
 import { createTieredTopic, MIB } from '../conformance/harness/tiered-storage/tiered-topic.ts';
 
 const megabytes = Number(process.env.TIERED_DECOMMISSION_MB ?? '2000');
@@ -53,7 +53,7 @@ async function measure(isTiered: boolean) {
   const store = startDirectoryStore();
   let cluster;
   try {
-    const set = ['follower.fetch.last.tiered.offset.enable=true'];
+    const set = ['follower.fetch.last.tiered.offset.enable=true', ...DEFAULT_BACKUP];
     cluster = await startCluster(store.clusterOptions({ controllers: 1, brokers: 2, gateways: 1, set }));
     const call = gatewayCaller(cluster);
     const configs = {

@@ -9,7 +9,7 @@ import { startCluster, type Cluster } from '../conformance/harness/cluster.ts';
 import { recordClient, type Prerequisite } from '../conformance/harness/prerequisites.ts';
 import { expect, median, run as runCommand } from '../conformance/harness/process.ts';
 import { BUCKET, s3Client } from '../conformance/harness/tiered-storage/seaweedfs.ts';
-import { startS3Store } from '../conformance/harness/tiered-storage/test-store.ts';
+import { DEFAULT_BACKUP, startS3Store } from '../conformance/harness/tiered-storage/test-store.ts';
 import { createTieredTopic, MIB, untilTiered } from '../conformance/harness/tiered-storage/tiered-topic.ts';
 import { roomyQueue, type ClientFigures } from './compare/loads.ts';
 import { openConnection } from './cpu/connection.ts';
@@ -69,7 +69,7 @@ async function measure(store: Awaited<ReturnType<typeof startS3Store>>, latencyM
   const { proxy, server } = store;
   const { endpoint } = latencyMs > 0 ? proxy : server;
   const prefix = `latency-${latencyMs}`;
-  const set = [`remote.log.storage.s3.endpoint=${endpoint}`];
+  const set = [`remote.log.storage.s3.endpoint=${endpoint}`, ...DEFAULT_BACKUP];
   const cluster = await startCluster(store.clusterOptions({ controllers: 1, brokers: 1, prefix, set }));
   try {
     await fill(cluster);

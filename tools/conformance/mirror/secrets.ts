@@ -11,7 +11,7 @@ import type { SourceKafka } from '../harness/mirror/source-kafka.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { readProperties, writeProperties } from '../harness/properties.ts';
 import { administer, backUp } from '../harness/tiered-storage/restore.ts';
-import { startDirectoryStore } from '../harness/tiered-storage/test-store.ts';
+import { DEFAULT_BACKUP, startDirectoryStore } from '../harness/tiered-storage/test-store.ts';
 import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title =
@@ -172,7 +172,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const { port } = address;
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${port}`, MILENA_LOG_LEVEL: 'debug' };
   // Without an encryption key, the objects of a backup can be searched.
-  const cluster = store.clusterOptions({ env, log: (chunk) => (seen.log += chunk) });
+  const cluster = store.clusterOptions({ set: DEFAULT_BACKUP, env, log: (chunk) => (seen.log += chunk) });
   try {
     await withLinkedClusters({ startCluster, cluster }, async (clusters) =>
       note(await check(clusters, { store, seen })),

@@ -104,6 +104,9 @@ export const NOT_SECURED = {
     'tiered-storage/cluster-copy',
     'tiered-storage/shared-prefix',
   ],
+  'uses one JVM for several clusters, each of which would have its own credentials': [
+    'tiered-storage/applications-after-restore',
+  ],
   'measures the traffic between a broker and its object store': ['tiered-storage/large-segments-under-faults'],
   'needs CLUSTER_ACTION, which the user of a secured cluster lacks': ['admin/nodes-configs-and-groups'],
   'needs the canary secrets, which servers with TLS do not get': ['security/secret-leak-detection'],

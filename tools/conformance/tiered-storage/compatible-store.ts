@@ -63,7 +63,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     await appendNumbered(cluster!, topic, { from: 0, count: RECORDS });
     await untilTiered(cluster!, topic);
     await expectNumbered(cluster!, topic, { from: 0, end: RECORDS });
-    await operated.milena(['backup', 'create']);
+    await operated.milena(['backup', 'create', '--wait']);
     await operated.milena(['topic', 'delete', topic]);
     await until('the removal of the topic', 60_000, async () => (await store.objects('topics/')).length === 0);
     await operated.untilFindings('no finding', (findings) => findings.length === 0);

@@ -31,6 +31,8 @@ const SENT_RATIO_MAX = 1.5;
 /** One closed segment is being uploaded. A second may close while a failed upload is repeated. */
 const LAG_SEGMENTS_MAX = 2;
 const DEFAULT_INTERVALS = ['remote.log.manager.task.interval.ms=30000', 'remote.log.delete.delay.ms=60000'];
+/** A recovery point would upload part of a segment, and so make the uploads smaller. */
+const NO_BACKUP = 'remote.log.backup.interval.ms=-1';
 
 /**
  * Fails requests at random, and returns the list to which it adds their faults. Chance would rarely hit one of the few
@@ -110,7 +112,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const store = await startS3Store();
   let cluster;
   try {
-    const options = { controllers: 1, brokers: 1, gateways: 1, set: DEFAULT_INTERVALS };
+    const options = { controllers: 1, brokers: 1, gateways: 1, set: [...DEFAULT_INTERVALS, NO_BACKUP] };
     cluster = await startCluster(store.clusterOptions(options));
     await measure(note, cluster, store.proxy);
   } finally {

@@ -1,8 +1,8 @@
 import { deepStrictEqual, equal, match } from 'node:assert/strict';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { expect, until } from '../harness/process.ts';
+import { until } from '../harness/process.ts';
 import { administer, BACKUP_KEY, populateAndBackUp, restore, restoredEnds } from '../harness/tiered-storage/restore.ts';
-import { startS3Store } from '../harness/tiered-storage/test-store.ts';
+import { DEFAULT_BACKUP, startS3Store } from '../harness/tiered-storage/test-store.ts';
 import {
   appendNumbered,
   createTieredTopic,
@@ -25,7 +25,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const store = await startS3Store({ isProxied: false });
   let source, staging;
   try {
-    source = await startCluster(store.clusterOptions({ ...SHAPE, brokers: 2, set: [BACKUP_KEY] }));
+    source = await startCluster(store.clusterOptions({ ...SHAPE, brokers: 2, set: [BACKUP_KEY, ...DEFAULT_BACKUP] }));
     // On secured clusters, this holds the credentials of the cluster that was started last.
     const asSource = { ...process.env };
     await createTieredTopic(source, TOPIC);
@@ -65,7 +65,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     await staging.isReady('broker', brokerId, 60_000);
     const report = await restore(staging);
     const end = restoredEnds(report, TOPIC)[0]!;
-    expect(end > 4_000 && end < 6_000, `the copy ends at offset ${end}`);
+    equal(end, 6_000);
     note(`copied ${end} records with ${copies} requests`);
     deepStrictEqual([...accesses], ['get']);
     deepStrictEqual(await stableObjects(), before);
@@ -74,11 +74,8 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     Object.assign(process.env, asSource);
     await expectNumbered(source, TOPIC, { from: 0, end: 6_000 });
     await administer(source, ['topic', 'delete', TOPIC]);
-    await until(
-      "the source's objects to be deleted",
-      60_000,
-      async () => (await store.objects('topics/')).length === 0,
-    );
+    await administer(source, ['backup', 'purge', TOPIC]);
+    deepStrictEqual(await store.objects('topics/'), []);
     Object.assign(process.env, asStaging);
     await expectNumbered(staging, TOPIC, { from: 0, end });
     await verifyRestored(staging, report, end);

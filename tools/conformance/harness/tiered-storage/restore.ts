@@ -39,12 +39,12 @@ export function restoredEnds(report: RestoreReport, topic: string) {
   return report.topics.find(({ name }) => name === `topics/${topic}`)!.partitions.map((each) => Number(each.endOffset));
 }
 
-/** Repeats `milena backup create` until it succeeds: a coordinator that has just moved is still loading. */
+/** Makes a recovery point. Repeats the command until it succeeds: a coordinator that has just moved is still loading. */
 export function backUp(cluster: Cluster) {
   return until(
     'a backup',
     60_000,
-    async () => (await administer(cluster, ['backup', 'create'], { anyExit: true })).code === 0,
+    async () => (await administer(cluster, ['backup', 'create', '--wait'], { anyExit: true })).code === 0,
   );
 }
 
@@ -75,7 +75,7 @@ export async function populateAndBackUp(source: Cluster, topic: string) {
     registryCalls(cluster)<{ id: number }>('POST', `/subjects/subject-${index}/versions`, { schema: SCHEMAS[index] });
   const ids = [(await register(source, 0)).body.id, (await register(source, 1)).body.id];
   await administer(source, ['group', 'reset-offsets', 'behind', topic, '--to', '2']);
-  await administer(source, ['group', 'reset-offsets', 'ahead', topic, '--to', 'end']);
+  await administer(source, ['group', 'reset-offsets', 'at-end', topic, '--to', 'end']);
   await backUp(source);
 
   return async function verifyRestored(cluster: Cluster, report: RestoreReport, end: number) {
@@ -90,14 +90,14 @@ export async function populateAndBackUp(source: Cluster, topic: string) {
       );
     equal((await register(cluster, 2)).body.id, ids[1]! + 1);
 
-    const [committed] = await withAdmin(cluster, (admin) => admin.fetchOffsets({ groupId: 'ahead', topics: [topic] }));
+    const [committed] = await withAdmin(cluster, (admin) => admin.fetchOffsets({ groupId: 'at-end', topics: [topic] }));
     equal(committed!.partitions.find(({ partition }) => partition === 0)!.offset, `${end}`);
     await produce(cluster.bootstrap, topic, 'after the restore\n', {
       partition: 0,
       settings: ['enable.idempotence=true'],
     });
     // The leader may first have written the markers of transactions that were open at the remote end.
-    const resumed = await resumedOffset(cluster, 'ahead', topic);
+    const resumed = await resumedOffset(cluster, 'at-end', topic);
     expect(resumed >= end && resumed <= end + 3, `the group resumed at offset ${resumed} instead of ${end}`);
     equal(await resumedOffset(cluster, 'behind', topic), 2);
 

@@ -15,13 +15,21 @@ import { BUCKET, S3_CREDENTIALS, startSeaweedfs } from './seaweedfs.ts';
 const { openObjectStore }: typeof ObjectStores = await loadSource('libs/adapter/object-store/src/index.ts');
 
 const DEFAULT_PREFIX = 'cluster';
-/** With these intervals, uploads, local retention and deletions happen within a second or two. */
+/**
+ * With these intervals, uploads, local retention and deletions happen within seconds. A deletion waits for recovery points,
+ * which also upload the active segments.
+ */
 const SHORT_INTERVALS = [
   'remote.log.manager.task.interval.ms=500',
   'remote.log.delete.delay.ms=1000',
+  'remote.log.backup.interval.ms=1000',
+  'remote.log.backup.retention.ms=0',
   'log.retention.check.interval.ms=500',
   'log.segment.delete.delay.ms=500',
 ];
+
+/** The `set` for the default intervals of the backup: only closed segments are uploaded, and deleted topics are retained. */
+export const DEFAULT_BACKUP = ['remote.log.backup.interval.ms=300000', 'remote.log.backup.retention.ms=86400000'];
 
 /** Waits for several rounds of retention and cleanup. A case that expects no deletion has no event to wait for. */
 export const waitForDeletions = () => delay(5_000);

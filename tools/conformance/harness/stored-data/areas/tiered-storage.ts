@@ -1,4 +1,4 @@
-// A tiered topic whose records are only in the store, a deleted tiered topic, and an encrypted backup.
+// A tiered topic whose records are only in the store, a deleted tiered topic, and an encrypted backup with a compacted topic.
 import { deepStrictEqual, equal, match } from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,6 +12,7 @@ import { checkRegistry } from './schemas.ts';
 const TOPIC = 'tiered';
 const TIERED = { 'remote.storage.enable': 'true', 'local.retention.ms': '1', 'remote.upload.interval.ms': '100' };
 const RECORDS = ['0 first', '3 second'];
+const COMPACTED = 'backed-up-table';
 const EARLIEST_LOCAL = -4;
 
 function untilOnlyRemote(stored: StoredCluster, topic: string, endOffset: number) {
@@ -37,15 +38,17 @@ export async function write(stored: StoredCluster) {
   await untilOnlyRemote(stored, TOPIC, 3);
   await stored.produce(TOPIC, ['second']);
   await untilOnlyRemote(stored, TOPIC, 4);
+  await stored.createTopic(COMPACTED, { 'cleanup.policy': 'compact' });
+  await stored.produce(COMPACTED, [{ key: 'key', value: 'value' }]);
   await stored.milena(`group reset-offsets archivists ${TOPIC} --to 3`);
-  await stored.milena('backup create');
+  await stored.milena('backup create --wait');
 }
 
 export async function check(stored: StoredCluster) {
   await stored.produce(TOPIC, ['third']);
   await untilOnlyRemote(stored, TOPIC, 5);
   deepStrictEqual(await stored.read(TOPIC), [...RECORDS, '4 third']);
-  await stored.milena('backup create');
+  await stored.milena('backup create --wait');
 }
 
 /** Restores the backup in the directory `store` into a new cluster, and checks that cluster. */
@@ -58,6 +61,7 @@ export async function checkRestore(store: string, startMs: number) {
     await restored.milena('broker maintenance 2 --wait');
     await restored.milena('restore');
     deepStrictEqual(await restored.read(TOPIC), RECORDS);
+    deepStrictEqual(await restored.read(COMPACTED), ['0 value']);
     equal((await restored.committed('archivists', TOPIC))[0], 3);
     for (const list of ['user list', 'acl list', 'quota list']) match(await restored.milena(list), /alice/);
     await checkRegistry(restored);
