@@ -32,8 +32,8 @@ export function parsePointName(name: string): PointId | undefined {
 }
 
 /**
- * Returns the first of the sorted `names` that are no longer needed. The newest point that is older than the retention stays, so that
- * every later time has a point, and a deleted topic stays for the whole retention.
+ * Returns the first of the sorted `names` that are no longer needed. The newest point that is older than the retention
+ * stays, so that every later time has a point, and a deleted topic stays for the whole retention.
  */
 export function expiredPoints(
   names: readonly string[],

@@ -19,7 +19,7 @@ export function addBackup(program: MilenaCommand): void {
   adminCommand(backup, 'verify', 'Check that the newest recovery point can be restored; exit with 4 if it cannot')
     .example('Check that every object exists and can be decrypted', 'milena backup verify')
     .example('Also check every record', 'milena backup verify --checksums')
-    .option('--checksums', 'Download all records, and check their checksums', false)
+    .option('--checksums', 'Also download the records of tiered topics, and check their checksums', false)
     .action(async (options: VerifyOptions) => (await restores()).verifyBackup(options));
   adminCommand(backup, 'purge', "Delete a deleted topic's records from the object store now; this cannot be undone")
     .example('Erase a deleted topic before the backup expires', 'milena backup purge customers')

@@ -86,7 +86,7 @@ export async function verifyBackup(options: VerifyOptions): Promise<void> {
   const outcome = ({ dataLossCount }: RestoreSummary): string =>
     dataLossCount > 0
       ? `cannot be restored completely. Problems: ${dataLossCount}.`
-      : `can be restored. ${checksums ? 'All checksums are right' : 'Records were not read (see --checksums)'}.`;
+      : `can be restored. ${checksums ? 'All checksums are right' : 'Tiered records were not read (see --checksums)'}.`;
   try {
     await printReport(
       { ...options, dryRun: true, partitions: false },

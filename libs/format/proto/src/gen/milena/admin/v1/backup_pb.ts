@@ -315,7 +315,8 @@ export type RestoreClusterRequest = Message<"milena.admin.v1.RestoreClusterReque
 
   /**
    * If set, restores exactly the newest recovery point up to and including this time. Otherwise, restores the newest
-   * point, and also the metadata, the schemas and the records of tiered topics that were uploaded after it.
+   * point, and also the metadata and the records of tiered topics that were uploaded after it. The schemas are always
+   * the newest.
    *
    * @generated from field: google.protobuf.Timestamp as_of = 5;
    */
@@ -501,7 +502,8 @@ export const RestoreTopicResponseSchema: GenMessage<RestoreTopicResponse> = /*@_
  */
 export type VerifyBackupRequest = Message<"milena.admin.v1.VerifyBackupRequest"> & {
   /**
-   * If true, also downloads all records of the backup, and checks their checksums.
+   * If true, also downloads the records of tiered topics, and checks their checksums. Those of compacted topics are
+   * always checked.
    *
    * @generated from field: bool checksums = 1;
    */
