@@ -59,8 +59,21 @@ export async function collectRecords(
   context: BackupContext,
   round: Round,
 ): Promise<Result<Map<string, PartitionBackup>>> {
+  // Kafka Connect commits a source connector's offsets to a compacted topic, after it has written the records.
+  const compacted = await collectOfKind(context, round, 'compacted');
+  if (!compacted.ok) return compacted;
+  const tiered = await collectOfKind(context, round, 'tiered');
+  if (!tiered.ok) return tiered;
+  return success(new Map([...compacted.value, ...tiered.value].map((backup) => [partitionKey(backup), backup])));
+}
+
+async function collectOfKind(
+  context: BackupContext,
+  round: Round,
+  kind: ProtectedTopic['kind'],
+): Promise<Result<PartitionBackup[]>> {
   const { platform, signal } = context;
-  const all = round.topics.flatMap((topic) => partitionsOf(topic, round.previous));
+  const all = round.topics.flatMap((topic) => (topic.kind === kind ? partitionsOf(topic, round.previous) : []));
   const base = { sequence: round.sequence, round: round.round, keyCheck: await keyCheckOf(context) };
   const dropped = new Set<ProtectedTopic>();
   for (let pending = all, polls = 0; pending.length > 0; polls += 1) {
@@ -84,8 +97,7 @@ export async function collectRecords(
         `The recovery point waits for ${first.topic.name}-${first.request.index}${others}. ${first.waitingFor}`,
       );
   }
-  const backups = all.flatMap(({ topic, backup }) => (backup === undefined || dropped.has(topic) ? [] : [backup]));
-  return success(new Map(backups.map((backup) => [partitionKey(backup), backup])));
+  return success(all.flatMap(({ topic, backup }) => (backup === undefined || dropped.has(topic) ? [] : [backup])));
 }
 
 function partitionsOf(topic: ProtectedTopic, previous: Round['previous']): Pending[] {

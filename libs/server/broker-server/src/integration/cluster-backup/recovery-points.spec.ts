@@ -130,6 +130,23 @@ describe('a recovery point', () => {
     expect(await (await restored(source)).records('counts')).toEqual(['0 a=1']);
   });
 
+  it("has the records of a tiered topic for a source connector's offsets in a compacted one", async () => {
+    const source = await new BackupFixture(ON_REQUEST).startWithTopic([1]);
+    await source.createPlainTopic('connect-offsets', 70, COMPACTED);
+    await source.makePoint();
+    await source.append('connect-offsets', [['file', '0']]);
+    source.objectService.inject({ operation: 'put', keyIncludes: 'compacted/', fault: 'denied' });
+    await source.time.resolve(source.backup().points.create(0));
+    await source.time.advance(300);
+    await source.produced(1, ['line 1']);
+    await source.append('connect-offsets', [['file', '1']]);
+    source.objectService.clearFaults();
+    await source.time.advance(5_000);
+    const cluster = await restored(source);
+    expect(await cluster.records('connect-offsets')).toEqual(['0 file=0', '1 file=1']);
+    expect(await cluster.readable(1)).toEqual(['line 1']);
+  });
+
   it('is restored exactly with a time, also into a copy', async () => {
     const source = await new BackupFixture(ON_REQUEST).startWithTopic([1]);
     await source.produced(1, ['a']);
