@@ -122,8 +122,9 @@ export async function run(note: Note, { startCluster, rounds = ROUNDS }: CaseCon
       const killedMs = await site.destroyUnderLoad(round);
       site.cluster = await start(`remote.log.restore.url=${store.url()}`);
       const restored = await restoreAndCheck(note, site, { round, killedMs });
-      const lost = new Set(inputs).difference(new Set(restored));
-      expect(lost.size === 0, `restore ${round} has lost ${lost.size} inputs that an earlier backup had`);
+      const kept = new Set(restored);
+      const lost = inputs.filter((key) => !kept.has(key));
+      expect(lost.length === 0, `restore ${round} has lost ${lost.length} inputs that an earlier backup had`);
       inputs = restored;
     }
   } catch (error) {

@@ -6,7 +6,6 @@ export {
   type BackupSegment,
   type CompactedBackup,
   type PartitionBackup,
-  type TieredBackup,
 } from './partition-backup';
 export { expiredPoints, isPointOverdue, parsePointName, pointName, pointRank } from './point-names';
-export { topicProtection, type Protection } from './protection';
+export { topicProtection } from './protection';

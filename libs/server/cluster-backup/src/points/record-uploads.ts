@@ -37,7 +37,7 @@ export async function keyCheckOf({ cipher }: BackupContext): Promise<Uint8Array>
   return (await cipher?.seal(new Uint8Array(), KEY_CHECK)) ?? new Uint8Array();
 }
 
-/** Uploads the records that the partitions led by this broker have when a recovery point asks for them (decision 99). */
+/** Uploads the records that the partitions led by this broker have when a recovery point requests them (decision 99). */
 export class RecordUploads {
   /** The image that the replicas have applied. */
   image: MetadataImage = emptyImage;

@@ -60,7 +60,7 @@ export async function loadBackup(pass: RestorePass, resumedPoint?: string): Prom
   });
 }
 
-/** Reads the newest intact point of `names` that the request allows. Fails if it asks for one that does not exist. */
+/** Reads the newest intact point of `names` that the request allows. Fails if it selects one that does not exist. */
 export async function loadPoint(
   pass: RestorePass,
   names: readonly string[],

@@ -1,4 +1,4 @@
-import { topicPartitionName, type TopicPartition } from '@milena/model';
+import { groupBy, topicPartitionName, type TopicPartition } from '@milena/model';
 import { BACKUP } from './invariants';
 import type { Write, WriteHistory } from './write-history';
 
@@ -94,7 +94,7 @@ function checkKeys(
   report: Report,
 ): void {
   const latest = new Map(records.map((record) => [record.key, record]));
-  for (const [key, ofKey] of Map.groupBy(writes, (write) => write.key)) {
+  for (const [key, ofKey] of groupBy(writes, (write) => write.key)) {
     const from = ofKey.findLastIndex((write) => invariantOf(write) !== undefined);
     const { value = null, offset } = latest.get(key) ?? {};
     const matches = (write: Write): boolean =>
