@@ -1,7 +1,10 @@
 import { checkRestoredTopic, type RestoredTopic } from './check-restored-topic.ts';
 
 const record = (offset: number, key: string, value: string) => ({ partition: 0, offset, key, value });
-const [a0, b1, a2, b3] = [record(0, 'a', 'a0'), record(1, 'b', 'b1'), record(2, 'a', 'a2'), record(3, 'b', 'b3')];
+const a0 = record(0, 'a', 'a0');
+const b1 = record(1, 'b', 'b1');
+const a2 = record(2, 'a', 'a2');
+const b3 = record(3, 'b', 'b3');
 const appended = record(4, 'c', 'c4');
 
 function findings(topic: Partial<RestoredTopic>) {

@@ -51,7 +51,8 @@ export async function checkCompacted(
 ): Promise<Result<CompactedBackup>> {
   const { source: store, signal } = pass;
   const names = backup.segments.map(({ name }) => name).sort();
-  const [first, last] = [names[0], names.at(-1)];
+  const first = names[0];
+  const last = names.at(-1);
   if (first === undefined || last === undefined) return success(backup);
   const listing = await listObjects(
     { store, signal },

@@ -77,6 +77,7 @@ export async function loadPoint(
   );
   if (!read.ok) return read;
   if (read.value !== undefined || (request.asOfMs === 0 && !resumedPoint)) return success(read.value?.content);
+  // eslint-disable-next-line no-restricted-globals -- this formats a given time, and reads no clock
   const timeOf = (name: string | undefined): string => new Date(pointTimeMs(name)).toISOString();
   if (resumedPoint !== undefined) {
     const begun =
@@ -89,7 +90,7 @@ export async function loadPoint(
   const oldest = names.length === 0 ? 'It has none at all.' : `The oldest is that of ${timeOf(names[0])}.`;
   return failure(
     'RESOURCE_NOT_FOUND',
-    `The backup has no readable recovery point up to ${new Date(request.asOfMs).toISOString()}. ${oldest}`,
+    `The backup has no readable recovery point up to the given time. ${oldest}`,
   );
 }
 

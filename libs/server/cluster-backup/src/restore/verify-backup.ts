@@ -1,4 +1,4 @@
-import { failure, hasRemoteRecords, success, type Result } from '@milena/model';
+import { failure, hasRemoteRecords, invariant, success, type Result } from '@milena/model';
 import { forEachConcurrently } from '@milena/platform';
 import { partitionKey, type CompactedBackup } from '@milena/recovery-points';
 import { hasSegments, isObjectLost, readIndex, verifySegment, type RemoteResult } from '@milena/remote-log';
@@ -88,8 +88,8 @@ async function verifyTiered(
   const committed = () => pass.image().remoteLog(topic.id, index);
   const isDeleted = (endOffset: number): boolean =>
     isSuperseded() && endOffset <= (committed()?.startOffset ?? Infinity);
-  // A dry run only reports.
-  if (!isDeleted(found.value.state.endOffset)) void checkRemoteLog(pass, topic, query, found.value);
+  if (!isDeleted(found.value.state.endOffset))
+    invariant(checkRemoteLog(pass, topic, query, found.value).ok, 'a dry run only reports losses');
   if (point !== undefined && hasRemoteRecords(point) && found.value.losses.length === 0) {
     const isListed = await hasSegments(access, point, { from: point.startOffset, to: point.endOffset });
     if (!isListed.ok) return isListed;

@@ -79,7 +79,8 @@ describe('checkPointContents', () => {
 
   it('rejects a deleted value, whether or not its tombstone is still there', () => {
     const { write, check } = createHistory();
-    const [value, tombstone] = [write('state', 'a'), write('state', null)];
+    const value = write('state', 'a');
+    const tombstone = write('state', null);
     expect([[value, tombstone], [], [value]].map((state) => check({ state }))).toEqual([[], [], ['RP2']]);
   });
 
