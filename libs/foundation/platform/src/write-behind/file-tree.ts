@@ -11,6 +11,8 @@ export class TreeNode {
   modifiedMs = 0;
   /** Why the node, or the entries of the directory, could not be loaded. */
   loadError: DiskError | undefined;
+  /** The error of the file's last failed sync. */
+  syncError: DiskError | undefined;
   readonly cache = new FileCache();
   #parent: TreeNode | undefined;
   #isUnlinked = false;

@@ -112,10 +112,23 @@ export class QueuedFile implements DiskFile, UncachedFile {
   async fdatasync(): Promise<void> {
     this.#check('fdatasync');
     const { changes, syncs } = this.owner;
+    const earlierError = this.node.syncError;
     await this.#inFlight(async () => {
       await changes.barrier(({ node, change }) => node === this.node && change.kind !== 'close');
-      await syncs.run(() => this.#opened().fdatasync());
+      await syncs.run(() => this.#sync(earlierError));
     });
+  }
+
+  /** A sync that has waited in the queue must not repeat one that has failed meanwhile: Linux would let it succeed. */
+  async #sync(earlierError: DiskError | undefined): Promise<void> {
+    const { node } = this;
+    if (node.syncError !== undefined && node.syncError !== earlierError) throw node.syncError;
+    try {
+      await this.#opened().fdatasync();
+    } catch (error) {
+      if (error instanceof DiskError) node.syncError = error;
+      throw error;
+    }
   }
 
   close(): void {

@@ -109,6 +109,17 @@ describe('a write-behind disk', () => {
     expect(target.readDurable('/data/log')?.toString()).toBe('one');
   });
 
+  it('fails a sync that has waited for writes while another one of its file has failed', async () => {
+    const { time, target, disk } = setUp();
+    const file = write(disk, '/data/log', 'one');
+    await time.advance(10);
+    target.fail({ operation: 'fdatasync', code: 'EIO', times: 1 });
+    const first = file.fdatasync();
+    file.pwrite(Buffer.from('two'), 3);
+    const outcomes = await time.resolve(Promise.allSettled([first, disk.open(file.path).fdatasync()]));
+    expect(outcomes).toMatchObject([{ reason: { code: 'EIO' } }, { reason: { code: 'EIO' } }]);
+  });
+
   it('syncs a directory that is renamed meanwhile under its new name', async () => {
     const { time, target, disk } = setUp();
     disk.makeDirectory('/data/a');
