@@ -34,8 +34,8 @@ export const BACKUP_BUGS: PatchedBug[] = [
   ),
   backup('a point ignores that a log start has passed its offsets', {
     file: 'make-point.ts',
-    find: 'overtakenPartitions(first.value.values(), before, offsetsOf).size',
-    replace: '0',
+    find: '!hasDeletedRecords(first.value.partitions.values(), before)',
+    replace: 'first.ok',
   }),
   backup('garbage does not wait for the next point', {
     file: 'object-deleter.ts',

@@ -145,7 +145,7 @@ const LOG: readonly MetadataRecord[] = [
     storageId: id,
     generation: 2,
     ownerTag: '0123abcd',
-    recoveryPoints: { begun: 3, complete: 2, timeMs: 1_800_000_000_000 },
+    recoveryPoints: { begun: 3, round: 2, complete: 2, timeMs: 1_800_000_000_000 },
     heartbeat: 'b',
     previousHeartbeat: 'a',
     isRetentionPaused: true,

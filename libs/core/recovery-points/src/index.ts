@@ -1,5 +1,5 @@
 export { continuedSegments } from './continued-segments';
-export { overtakenPartitions } from './overtaken-partitions';
+export { hasDeletedRecords } from './has-deleted-records';
 export {
   backupRange,
   partitionKey,

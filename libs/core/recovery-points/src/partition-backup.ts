@@ -9,7 +9,7 @@ interface PartitionId {
 }
 
 /** The remote log of a tiered partition when its records of the point were uploaded. */
-export interface TieredBackup extends PartitionId {
+interface TieredBackup extends PartitionId {
   readonly kind: 'tiered';
   readonly state: RemoteLogState;
 }

@@ -62,6 +62,7 @@ export class RemoteLogClient {
       generation: 0,
       resumesRetention: false,
       beginsPoint: false,
+      repeatedPoint: 0,
       completedPoint: 0,
       pointTimeMs: 0,
     };

@@ -343,6 +343,7 @@ const CASES = [
     generation: 2,
     resumesRetention: true,
     beginsPoint: true,
+    repeatedPoint: 6,
     completedPoint: 7,
     pointTimeMs: 1_800_000_000_000,
   }),

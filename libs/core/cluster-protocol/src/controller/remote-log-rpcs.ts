@@ -85,6 +85,7 @@ export const updateRemoteStorageRpc = defineRpc(
     toWire: (request: UpdateRemoteStorageRequest) => ({
       ...request,
       ...senderToWire(request),
+      repeatedPoint: BigInt(request.repeatedPoint),
       completedPoint: BigInt(request.completedPoint),
       pointTimeMs: BigInt(request.pointTimeMs),
     }),
@@ -95,6 +96,7 @@ export const updateRemoteStorageRpc = defineRpc(
       generation: naturalFromWire(message.generation, 'generation'),
       resumesRetention: message.resumesRetention,
       beginsPoint: message.beginsPoint,
+      repeatedPoint: offsetFromWire(message.repeatedPoint),
       completedPoint: offsetFromWire(message.completedPoint),
       pointTimeMs: offsetFromWire(message.pointTimeMs),
     }),

@@ -13,6 +13,7 @@ it('updateRemoteStorage rejects a malformed heartbeat', () => {
     generation: 0,
     resumesRetention: false,
     beginsPoint: false,
+    repeatedPoint: 0,
     completedPoint: 0,
     pointTimeMs: 0,
   };

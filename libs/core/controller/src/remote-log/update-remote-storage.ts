@@ -17,6 +17,8 @@ export interface RemoteStorageChange {
   readonly resumesRetention: boolean;
   /** Whether the next recovery point begins. */
   readonly beginsPoint: boolean;
+  /** The sequence number of a recovery point whose next round begins, or 0. Nothing changes if a later one has begun. */
+  readonly repeatedPoint: number;
   /** The sequence number of a recovery point that is complete, or 0. Nothing changes if a later one has begun. */
   readonly completedPoint: number;
   /** The time of `completedPoint`, in milliseconds since 1970. */
@@ -49,7 +51,8 @@ export function updateRemoteStorage(
 function changedState(current: RemoteStorageState, change: RemoteStorageChange): Result<RemoteStorageState> {
   const { heartbeat, replacedHeartbeat, generation, resumesRetention } = change;
   if (resumesRetention) return success(current.isRetentionPaused ? { ...current, isRetentionPaused: false } : current);
-  if (change.beginsPoint || change.completedPoint > 0) return success(withPoint(current, change));
+  if (change.beginsPoint || change.repeatedPoint > 0 || change.completedPoint > 0)
+    return success(withPoint(current, change));
   if (heartbeat === '' || replacedHeartbeat !== current.heartbeat) return success(current);
   const [, ownerTag] = HEARTBEAT.exec(heartbeat) ?? [];
   if (ownerTag === undefined || heartbeat <= replacedHeartbeat)
@@ -65,10 +68,13 @@ function changedState(current: RemoteStorageState, change: RemoteStorageChange):
 }
 
 function withPoint(current: RemoteStorageState, change: RemoteStorageChange): RemoteStorageState {
-  const { begun = 0, complete = 0, timeMs = 0 } = current.recoveryPoints ?? {};
-  if (change.beginsPoint) return { ...current, recoveryPoints: { begun: begun + 1, complete, timeMs } };
-  if (change.completedPoint !== begun || complete === begun) return current;
-  return { ...current, recoveryPoints: { begun, complete: begun, timeMs: change.pointTimeMs } };
+  const points = current.recoveryPoints ?? { begun: 0, round: 0, complete: 0, timeMs: 0 };
+  const { begun, round, complete } = points;
+  if (change.beginsPoint) return { ...current, recoveryPoints: { ...points, begun: begun + 1, round: 1 } };
+  if (complete === begun) return current;
+  if (change.repeatedPoint === begun) return { ...current, recoveryPoints: { ...points, round: round + 1 } };
+  if (change.completedPoint !== begun) return current;
+  return { ...current, recoveryPoints: { ...points, complete: begun, timeMs: change.pointTimeMs } };
 }
 
 /** Returns the claim after a restore or a take-over: retention is paused, and no point so far counts or can complete. */
@@ -77,5 +83,5 @@ export function withNewGeneration(current: RemoteStorageState): RemoteStorageSta
   const paused = { ...current, isRetentionPaused: true };
   return points === undefined
     ? paused
-    : { ...paused, recoveryPoints: { begun: points.begun + 1, complete: 0, timeMs: 0 } };
+    : { ...paused, recoveryPoints: { begun: points.begun + 1, round: 0, complete: 0, timeMs: 0 } };
 }

@@ -69,6 +69,7 @@ export const REMOTE_LOG_COMMANDS: Readonly<Record<string, Command>> = {
       generation: numberOption(words, 'generation') ?? 0,
       resumesRetention: words.includes('resume'),
       beginsPoint: words.includes('begin-point'),
+      repeatedPoint: numberOption(words, 'repeat-point') ?? 0,
       completedPoint: numberOption(words, 'complete-point') ?? 0,
       pointTimeMs: numberOption(words, 'time') ?? 0,
     };
@@ -87,8 +88,8 @@ export const REMOTE_LOG_COMMANDS: Readonly<Record<string, Command>> = {
 /** Formats a RemoteLogRecord, or the recovery points of a claim, briefly; undefined for any other record. */
 export function remoteLogText({ image }: Scenario, record: MetadataRecord): string | undefined {
   if (record.type === 'RemoteStorageRecord' && record.recoveryPoints !== undefined) {
-    const { begun, complete, timeMs } = record.recoveryPoints;
-    return `recovery points of generation ${record.generation}: begun ${begun}, complete ${complete} at ${timeMs}`;
+    const { begun, round, complete, timeMs } = record.recoveryPoints;
+    return `recovery points of generation ${record.generation}: begun ${begun}, round ${round}, complete ${complete} at ${timeMs}`;
   }
   if (record.type !== 'RemoteLogRecord') return undefined;
   const { topicId, partitionId, version, startOffset, endOffset } = record;

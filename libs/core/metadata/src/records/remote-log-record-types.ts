@@ -43,6 +43,8 @@ export interface RemoteStorageState {
 export interface RecoveryPoints {
   /** The sequence number of the last point that has begun. */
   readonly begun: number;
+  /** The round of uploads that this point has begun last, from 1. */
+  readonly round: number;
   /** The sequence number of the last complete point; 0 if this generation has none. */
   readonly complete: number;
   /** The time of that point, in milliseconds since 1970; 0 if there is none. */
@@ -134,8 +136,16 @@ function convertStorage<From, To>(state: StorageWith<From>, convert: (value: Fro
   const { storageId, generation, ownerTag, heartbeat, previousHeartbeat, isRetentionPaused } = state;
   const claim = { storageId, generation, ownerTag, heartbeat, previousHeartbeat, isRetentionPaused };
   if (state.recoveryPoints === undefined) return claim;
-  const { begun, complete, timeMs } = state.recoveryPoints;
-  return { ...claim, recoveryPoints: { begun: convert(begun), complete: convert(complete), timeMs: convert(timeMs) } };
+  const { begun, round, complete, timeMs } = state.recoveryPoints;
+  return {
+    ...claim,
+    recoveryPoints: {
+      begun: convert(begun),
+      round: convert(round),
+      complete: convert(complete),
+      timeMs: convert(timeMs),
+    },
+  };
 }
 
 /**

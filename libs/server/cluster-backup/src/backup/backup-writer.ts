@@ -203,7 +203,9 @@ export class BackupWriter {
     if (error !== undefined && this.#error === '') platform.logger.warn('failed to upload backup', { error });
     if (error === undefined && this.#error !== '') platform.logger.info('uploading backups again');
     this.#error = error ?? '';
-    this.#isRetriable = isRetriable;
+    // The status counts a part that this broker has gained during the round, although it is not uploaded yet.
+    const uploaded = new Set(parts);
+    this.#isRetriable = isRetriable || this.#ownParts().some((part) => !uploaded.has(part));
   }
 
   /** A part that the store keeps failing is neither sent again and again, nor does it hold the other parts back. */

@@ -1,16 +1,15 @@
 import { storeGeneration, type MetadataImage } from '@milena/metadata';
-import { failure, groupBy, success, type Result, type Uuid } from '@milena/model';
-import { overtakenPartitions, pointName, type PartitionBackup } from '@milena/recovery-points';
+import { failure, success, type Result } from '@milena/model';
+import { hasDeletedRecords, pointName, type PartitionBackup } from '@milena/recovery-points';
 import { effectiveConfig, type BackupContext } from '../backup-context';
 import type { BackupMetrics } from '../backup/backup-metrics';
 import { writeBackupObject } from '../format/backup-object';
 import { metadataEntries } from '../format/metadata-entries';
-import { decodeOffsetEntry } from '../format/offset-entries';
 import { POINTS_PREFIX } from '../format/point-keys';
 import { pointEntries } from '../format/recovery-point';
 import { collectRecords, protectedTopics } from './collect-records';
 import type { PointCatalog } from './point-catalog';
-import { takeOffsets, type TakenOffsets } from './take-offsets';
+import { COORDINATOR_MOVED, haveSameCoordinators, takeOffsets } from './take-offsets';
 
 /** What a point needs of its coordinator. */
 export interface PointOwner {
@@ -20,12 +19,28 @@ export interface PointOwner {
   readonly failures: number;
   /** Whether this broker still coordinates the recovery points. */
   isCoordinator(): boolean;
-  /** Resolves to an image in which `sequence` is the last point in this state; undefined after a timeout or a later one. */
-  imageWith(state: 'begun' | 'complete', sequence: number): Promise<MetadataImage | undefined>;
+  /** Resolves to this broker's image once it meets a condition; undefined after a timeout. */
+  imageWith(isReached: (image: MetadataImage) => boolean): Promise<MetadataImage | undefined>;
   onWaiting(message: string): void;
 }
 
 const SUPERSEDED = failure('NOT_COORDINATOR', 'Another recovery point has begun.');
+
+type Backups = ReadonlyMap<string, PartitionBackup>;
+
+/** A round of uploads whose beginning is committed. */
+interface BegunRound {
+  readonly sequence: number;
+  readonly round: number;
+  /** It has every partition that existed before the round. */
+  readonly image: MetadataImage;
+}
+
+/** The outcome of a round. */
+interface Uploaded extends BegunRound {
+  readonly partitions: Backups;
+  readonly unprotectedCount: number;
+}
 
 /**
  * Makes one recovery point, and returns the number of unprotected topics. The order is what makes it consistent: first
@@ -37,81 +52,98 @@ export async function makePoint(context: BackupContext, owner: PointOwner): Prom
   const before = context.image();
   const offsets = await takeOffsets(context, before, owner.failures);
   if (!offsets.ok) return offsets;
-  const begun = await remoteLogs.updateStorage({ beginsPoint: true });
-  if (!begun.ok) return begun;
-  const sequence = begun.value.recoveryPoints?.begun ?? 0;
-  const image = await owner.imageWith('begun', sequence);
-  const generation = storeGeneration(before);
-  if (image === undefined || storeGeneration(image) !== generation) return SUPERSEDED;
-  const { topics, unprotectedCount } = await protectedTopics(context, image);
-  const previous = await owner.catalog.continuableBackups(image);
-  if (!previous.ok) return previous;
-  const isCurrent = (): boolean =>
-    owner.isCoordinator() && context.image().remoteStorage?.recoveryPoints?.begun === sequence;
-  const round = { sequence, topics, isCurrent, onWaiting: (message: string) => owner.onWaiting(message) };
-  const collect = (number: number, earlier: ReadonlyMap<string, PartitionBackup>) =>
-    collectRecords(context, { ...round, round: number, previous: earlier });
-  const partitions = await collectTwiceIfOvertaken(collect, {
-    previous: previous.value,
-    before,
-    offsets: offsets.value,
-  });
-  if (!partitions.ok) return partitions;
-  if (!(await ownership.checkAfterWait()) || !isCurrent())
+  const uploaded = await uploadRecords(context, owner, before);
+  if (!uploaded.ok) return uploaded;
+  const { sequence, image, partitions, unprotectedCount } = uploaded.value;
+  if (!(await ownership.checkAfterWait()) || !isCurrent(context, owner, uploaded.value))
     return failure('KAFKA_STORAGE_ERROR', ownership.lastError?.message ?? SUPERSEDED.error.message);
   const entries = pointEntries({
     metadataOffset: image.provenance.offset,
     schemasKey: offsets.value.schemasKey,
     metadata: metadataEntries(image, effectiveConfig(context, image), cipher !== undefined),
     offsets: [...offsets.value.byTopic.values()].flat(),
-    partitions: partitions.value.values(),
+    partitions: partitions.values(),
   });
-  const written = await writeBackupObject(
-    context,
-    POINTS_PREFIX + pointName({ generation, sequence, timeMs }),
-    entries,
-  );
+  const name = pointName({ generation: storeGeneration(before), sequence, timeMs });
+  const written = await writeBackupObject(context, POINTS_PREFIX + name, entries);
   if (!written.ok) return written;
   owner.metrics.uploaded('point', written.value);
   const completed = await remoteLogs.updateStorage({ completedPoint: sequence, pointTimeMs: timeMs });
   if (!completed.ok) return completed;
-  const isComplete = completed.value.recoveryPoints?.complete === sequence;
-  return isComplete && (await owner.imageWith('complete', sequence)) !== undefined
-    ? success(unprotectedCount)
-    : SUPERSEDED;
+  if (completed.value.recoveryPoints?.complete !== sequence) return SUPERSEDED;
+  const applied = await owner.imageWith((each) => pointsOf(each).complete >= sequence);
+  return applied === undefined ? SUPERSEDED : success(unprotectedCount);
 }
-
-type Backups = ReadonlyMap<string, PartitionBackup>;
 
 /**
  * Records that are deleted during a round have been processed, perhaps after the round has passed the partitions with the
- * results. A second round has those. A partition that loses further records in it stays as the first round found it.
+ * results, or into a new partition. A second round has those. A partition that loses further records in it stays as the
+ * first round found it.
  */
-async function collectTwiceIfOvertaken(
-  collect: (round: number, previous: Backups) => Promise<Result<Map<string, PartitionBackup>>>,
-  {
-    previous,
-    before,
-    offsets,
-  }: { readonly previous: Backups; readonly before: MetadataImage; readonly offsets: TakenOffsets },
-): Promise<Result<Backups>> {
-  const first = await collect(1, previous);
-  if (!first.ok) return first;
-  const decoded = new Map<Uuid, ReadonlyMap<number, readonly { readonly offset: number }[]>>();
-  const offsetsOf = ({ topicId, partition }: PartitionBackup): readonly number[] => {
-    const committed = () =>
-      (offsets.byTopic.get(topicId) ?? []).flatMap((entry) => decodeOffsetEntry(entry).partitions);
-    const ofTopic = decoded.get(topicId) ?? groupBy(committed(), ({ index }) => index);
-    decoded.set(topicId, ofTopic);
-    return ofTopic.get(partition)?.map(({ offset }) => offset) ?? [];
-  };
-  if (overtakenPartitions(first.value.values(), before, offsetsOf).size === 0) return first;
-  const second = await collect(2, first.value);
+async function uploadRecords(
+  context: BackupContext,
+  owner: PointOwner,
+  before: MetadataImage,
+): Promise<Result<Uploaded>> {
+  const begun = await beginRound(context, owner, { beginsPoint: true });
+  if (!begun.ok) return begun;
+  const { sequence, image } = begun.value;
+  if (storeGeneration(image) !== storeGeneration(before)) return SUPERSEDED;
+  // A former coordinator responds with the offsets that it had.
+  if (!haveSameCoordinators(before, image)) return COORDINATOR_MOVED;
+  const previous = await owner.catalog.continuableBackups(image);
+  if (!previous.ok) return previous;
+  const first = await runRound(context, owner, begun.value, previous.value);
+  if (!first.ok || !hasDeletedRecords(first.value.partitions.values(), before)) return first;
+  const repeated = await beginRound(context, owner, { repeatedPoint: sequence });
+  if (!repeated.ok) return repeated;
+  if (repeated.value.sequence !== sequence) return SUPERSEDED;
+  const second = await runRound(context, owner, repeated.value, first.value.partitions);
   if (!second.ok) return second;
-  for (const [key, later] of second.value) {
-    const earlier = first.value.get(key);
+  const partitions = new Map(second.value.partitions);
+  for (const [key, later] of partitions) {
+    const earlier = first.value.partitions.get(key);
     if (later.kind === 'tiered' && earlier?.kind === 'tiered' && later.state.startOffset > earlier.state.startOffset)
-      second.value.set(key, earlier);
+      partitions.set(key, earlier);
   }
-  return second;
+  return success({ ...second.value, partitions });
+}
+
+async function beginRound(
+  context: BackupContext,
+  owner: PointOwner,
+  change: { readonly beginsPoint: true } | { readonly repeatedPoint: number },
+): Promise<Result<BegunRound>> {
+  const committed = await context.remoteLogs.updateStorage(change);
+  if (!committed.ok) return committed;
+  const { begun: sequence = 0, round = 0 } = committed.value.recoveryPoints ?? {};
+  const order = (image: MetadataImage): number => pointsOf(image).begun - sequence || pointsOf(image).round - round;
+  const image = await owner.imageWith((each) => order(each) >= 0);
+  return image !== undefined && order(image) === 0 ? success({ sequence, round, image }) : SUPERSEDED;
+}
+
+async function runRound(
+  context: BackupContext,
+  owner: PointOwner,
+  begun: BegunRound,
+  previous: Backups,
+): Promise<Result<Uploaded>> {
+  const { topics, unprotectedCount } = await protectedTopics(context, begun.image);
+  const partitions = await collectRecords(context, {
+    ...begun,
+    topics,
+    previous,
+    isCurrent: () => isCurrent(context, owner, begun),
+    onWaiting: (message) => owner.onWaiting(message),
+  });
+  return partitions.ok ? success({ ...begun, partitions: partitions.value, unprotectedCount }) : partitions;
+}
+
+function isCurrent(context: BackupContext, owner: PointOwner, { sequence, round }: BegunRound): boolean {
+  const points = pointsOf(context.image());
+  return owner.isCoordinator() && points.begun === sequence && points.round === round;
+}
+
+function pointsOf({ remoteStorage }: MetadataImage) {
+  return remoteStorage?.recoveryPoints ?? { begun: 0, round: 0, complete: 0 };
 }

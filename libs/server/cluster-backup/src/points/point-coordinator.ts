@@ -154,7 +154,7 @@ export class PointCoordinator implements BackupHolds {
       ...this.parts,
       failures: this.#failures,
       isCoordinator: () => this.isCoordinator,
-      imageWith: (state, sequence) => this.#imageWith(state, sequence),
+      imageWith: (isReached) => this.#imageWith(isReached),
       onWaiting: (message) => (this.#obstacle = message),
     });
     this.#attemptMs = Infinity;
@@ -180,11 +180,10 @@ export class PointCoordinator implements BackupHolds {
     if (this.#failures >= QUIET_FAILURES) this.#creations.wake();
   }
 
-  async #imageWith(state: 'begun' | 'complete', sequence: number): Promise<MetadataImage | undefined> {
-    const last = (): number => this.#image.remoteStorage?.recoveryPoints?.[state] ?? 0;
-    if (last() < sequence)
-      await this.#imageChanged.wait(this.context.platform.timers, METADATA_WAIT_MS, () => last() >= sequence);
-    return last() === sequence ? this.#image : undefined;
+  async #imageWith(isReached: (image: MetadataImage) => boolean): Promise<MetadataImage | undefined> {
+    if (!isReached(this.#image))
+      await this.#imageChanged.wait(this.context.platform.timers, METADATA_WAIT_MS, () => isReached(this.#image));
+    return isReached(this.#image) ? this.#image : undefined;
   }
 
   async #cleanUp(): Promise<void> {

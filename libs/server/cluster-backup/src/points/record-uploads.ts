@@ -61,9 +61,11 @@ export class RecordUploads {
     const partitions: Plain<UploadRecordsResponse>['partitions'][number][] = [];
     const slicer = new TimeSlicer(platform);
     for (const wanted of request.partitions) {
-      // Only a broker that still leads after the point has begun is sure to have every record from before.
-      if (this.image.remoteStorage?.recoveryPoints?.begun !== sequence || !this.#enter(sequence, round))
+      // Only a broker that still leads after the round has begun is sure to have every record from before.
+      const points = this.image.remoteStorage?.recoveryPoints;
+      if (points?.begun !== sequence || points.round !== round)
         return failure('STALE_CONTROLLER_EPOCH', `Broker ${config.nodeId} has metadata of another recovery point.`);
+      this.#enter(sequence, round);
       const progress = this.#advance(wanted);
       const isDone = typeof progress !== 'string';
       partitions.push({
@@ -75,13 +77,11 @@ export class RecordUploads {
     return success({ partitions });
   }
 
-  /** Forgets the uploads of earlier rounds. Returns false for a late request of one. */
-  #enter(sequence: number, round: number): boolean {
-    const order = sequence - this.#current.sequence || round - this.#current.round;
-    if (order <= 0) return order === 0;
+  /** Forgets the uploads of earlier rounds. */
+  #enter(sequence: number, round: number): void {
+    if (sequence === this.#current.sequence && round === this.#current.round) return;
     this.#current = { sequence, round };
     this.#uploads.clear();
-    return true;
   }
 
   #advance({ topicId, index, compacted, previous }: Request['partitions'][number]): Progress {

@@ -114,14 +114,13 @@ describe('a recovery point', () => {
     expect(source.topicKeys('log')).toHaveLength(1);
   });
 
-  it('has the results of records that are deleted while it is being made', async () => {
+  it('has the results of records that are deleted while it is being made, also of a new group in a new topic', async () => {
     const source = await new BackupFixture(ON_REQUEST).startWithTopic([1]);
-    await source.createPlainTopic('counts', 70, COMPACTED);
-    await source.commit('streams', 0);
     await source.makePoint();
     await writeInTransaction(source, 'a', 0);
     await source.time.resolve(source.backup().points.create(0));
     await source.time.advance(3_000);
+    await source.createPlainTopic('counts', 70, COMPACTED);
     await source.append('counts', [['a', '1']]);
     source.objectService.inject({ operation: 'put', keyIncludes: TOPIC.id, fault: 'denied' });
     await endTransaction(source, 'commit');
