@@ -7,6 +7,9 @@ import {
   type TopicImage,
 } from '@milena/metadata';
 
+/** The config with which a restore creates a compacted topic, until all its records are restored. */
+export const RESTORING_KEY = 'remote.log.restore.in.progress';
+
 /**
  * How a recovery point has the records of a topic.
  * - `tiered`: in the remote logs. `compacted`: in backup segments.
@@ -26,7 +29,7 @@ export function topicProtection(image: MetadataImage, { name, id }: TopicImage, 
   if (!isTiered && !config.list('cleanup.policy').includes('compact'))
     return unprotected('it is neither tiered nor compacted');
   if (config.boolean('remote.log.copy.disable')) return unprotected('remote.log.copy.disable is true');
-  if (config.boolean('remote.log.restore.in.progress')) return unprotected('its restore is not complete');
+  if (config.boolean(RESTORING_KEY)) return unprotected('its restore is not complete');
   if (!isTiered) return { kind: 'compacted' };
   const isDelayed = config.number('remote.copy.lag.ms') !== 0 && config.number('remote.copy.lag.bytes') !== 0;
   return isDelayed ? unprotected('remote.copy.lag.ms delays its uploads') : { kind: 'tiered' };

@@ -49,7 +49,7 @@ export class ClusterBackup implements BrokerModule {
     const parts = { catalog, metrics, suspendedReason: () => writer.suspendedReason() };
     const points = (this.points = new PointCoordinator(this.#context, parts));
     this.uploads = new RecordUploads(this.#context, metrics);
-    this.restores = new RestoreRunner(this.#context, catalog);
+    this.restores = new RestoreRunner(this.#context, catalog, () => points.request());
     const ifCoordinator = (read: () => number) => () => (points.isCoordinator ? read() : -1);
     metrics.observe({
       lastSuccessMs: () => writer.status.lastSuccessMs,

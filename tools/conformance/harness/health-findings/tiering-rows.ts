@@ -149,6 +149,14 @@ export const tieringRows: RowGroup = {
       },
     },
     {
+      code: 'TOPIC_RESTORE_INCOMPLETE',
+      produce: (operated) =>
+        operated.createTopic('half', [[1]], { 'cleanup.policy': 'compact', 'remote.log.restore.in.progress': 'true' }),
+      async remedy(operated, finding) {
+        await operated.follow(finding, /^topic delete/, { values: { TOPIC: 'half' } });
+      },
+    },
+    {
       code: 'RECOVERY_POINT_OVERDUE',
       async produce(operated) {
         await operated.createTopic('held', [[1]], TIERED);

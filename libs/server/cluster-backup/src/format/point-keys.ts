@@ -37,3 +37,9 @@ export async function listPoints(store: ObjectStore, signal: AbortSignal): Promi
 export function pointTimeMs(name: string | undefined): number {
   return parsePointName(name ?? '')?.timeMs ?? -1;
 }
+
+/** Returns the time of the point `name` in ISO 8601, as `--as-of` takes it. */
+export function pointTimeText(name: string | undefined): string {
+  // eslint-disable-next-line no-restricted-globals -- this formats a given time, and reads no clock
+  return new Date(pointTimeMs(name)).toISOString();
+}

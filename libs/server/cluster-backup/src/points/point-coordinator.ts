@@ -36,7 +36,7 @@ export class PointCoordinator implements BackupHolds {
   readonly #task: BackgroundTask;
   #image = emptyImage;
   readonly #imageChanged = new Waiters<() => boolean>();
-  /** The number of calls of `create`, and how many of them preceded the last complete point. */
+  /** The number of requests for a point, and how many of them preceded the last complete point. */
   #requests = 0;
   #servedRequests = 0;
   readonly #creations = new Waiters<number>();
@@ -96,14 +96,21 @@ export class PointCoordinator implements BackupHolds {
     if (isFirst && this.#intervalMs > 0) this.#task.trigger(Math.min(this.#intervalMs, CHECK_INTERVAL_MS));
   }
 
+  /** Has a point made now, unless another broker coordinates them. */
+  request(): void {
+    if (!this.isCoordinator) return;
+    this.#requests += 1;
+    void this.#task.runNow();
+  }
+
   /** Handles CreateRecoveryPoint. */
   async create(waitMs: number): Promise<Result<Record<string, never>>> {
     const { config, platform } = this.context;
     const notCoordinator = `Broker ${config.nodeId} does not coordinate the recovery points. Repeat the command.`;
     if (!this.isCoordinator) return failure('NOT_COORDINATOR', this.parts.suspendedReason() ?? notCoordinator);
-    const request = (this.#requests += 1);
+    const request = this.#requests + 1;
     const ended = waitMs === 0 ? undefined : this.#creations.wait(platform.timers, waitMs, request);
-    void this.#task.runNow();
+    this.request();
     const hasEnded = await ended;
     if (hasEnded === undefined || this.#servedRequests >= request) return success({});
     if (!hasEnded)

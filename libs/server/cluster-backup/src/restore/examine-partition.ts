@@ -28,7 +28,7 @@ export function isExpired({ platform }: RestorePass, { retentionMs }: PlannedTop
   return retentionMs >= 0 && platform.clock.wallMs() - timestamp > retentionMs;
 }
 
-/** Reports what a tiered partition has lost. Returns whether its remote records have merely expired since the backup. */
+/** Reports what a tiered partition has lost. Returns whether its remote records have merely expired or were deleted since the backup. */
 export function checkRemoteLog(
   pass: RestorePass,
   topic: PlannedTopic,
@@ -37,7 +37,10 @@ export function checkRemoteLog(
 ): Result<boolean> {
   const last = (known?.version ?? -1) > (point?.version ?? -1) ? known : point;
   const isEmptied = !hasRemoteRecords(found.state) && hasRemoteRecords(last) && found.losses.length === 0;
-  const losses = isEmptied && !isExpired(pass, topic, last?.maxTimestamp ?? -1) ? [NO_OBJECTS] : found.losses;
+  const liveStart = pass.image().remoteLog(topic.sourceId, partition.partition)?.startOffset ?? -1;
+  const isDeleted = found.isDeleted === true || (pass.request.topic !== '' && liveStart >= found.state.endOffset);
+  const isLost = isEmptied && !isDeleted && !isExpired(pass, topic, last?.maxTimestamp ?? -1);
+  const losses = isLost ? [NO_OBJECTS] : found.losses;
   if (losses.length === 0) return success(isEmptied);
   const reported = reportLoss(pass, { name: `${topic.name}-${partition.partition}`, ...found.state }, losses);
   return reported.ok ? success(false) : reported;

@@ -52,7 +52,8 @@ function cutAt(found: FoundRemoteLog, { partition }: RemoteLogQuery, point: Remo
   ];
   const keys = new Set(segmentKeys(partition, segments));
   const cut = { ...found, segments, losses, objects: new Map([...found.objects].filter(([key]) => keys.has(key))) };
-  if (last === undefined) return { ...cut, needsManifest: false, state: emptyRemoteLog(version, point.endOffset) };
+  const state = emptyRemoteLog(version, point.endOffset);
+  if (last === undefined) return { ...cut, needsManifest: false, state, isDeleted: hasRemoteRecords(found.state) };
   const manifest = { ...partition, name: last.name, topicName: '', startOffset, pages: [], segments };
   return { ...cut, needsManifest: true, state: { ...stateOfManifest(manifest), version } };
 }

@@ -39,6 +39,8 @@ export interface FoundRemoteLog {
   readonly objects: ReadonlyMap<string, number>;
   /** Why `state` may have fewer records than the source had committed; empty if there is no sign of that. */
   readonly losses: readonly string[];
+  /** Set if `state` has no records because a later manifest starts after them, which shows that they were deleted. */
+  readonly isDeleted?: boolean;
 }
 
 /** A manifest that is intact, as are its pages, or a sequence of segments whose manifest is lost or was never written. */

@@ -5,7 +5,7 @@ import { isObjectLost } from '@milena/remote-log';
 import { backupKey, highestGeneration, listBackups, parseBackupKey, type BackupListing } from '../format/backup-keys';
 import { readBackupObject } from '../format/backup-object';
 import { MetadataBackup } from '../format/metadata-entries';
-import { listPoints, POINTS_PREFIX, pointTimeMs } from '../format/point-keys';
+import { listPoints, POINTS_PREFIX, pointTimeMs, pointTimeText } from '../format/point-keys';
 import { RecoveryPoint } from '../format/recovery-point';
 import { decodeSchemaEntry } from '../format/schema-entries';
 import { storeFailure } from '../store-failure';
@@ -77,21 +77,16 @@ export async function loadPoint(
   );
   if (!read.ok) return read;
   if (read.value !== undefined || (request.asOfMs === 0 && !resumedPoint)) return success(read.value?.content);
-  // eslint-disable-next-line no-restricted-globals -- this formats a given time, and reads no clock
-  const timeOf = (name: string | undefined): string => new Date(pointTimeMs(name)).toISOString();
   if (resumedPoint !== undefined) {
     const begun =
-      resumedPoint === '' ? 'without a recovery point' : `with the recovery point of ${timeOf(resumedPoint)}`;
+      resumedPoint === '' ? 'without a recovery point' : `with the recovery point of ${pointTimeText(resumedPoint)}`;
     return failure(
       'POLICY_VIOLATION',
       `The restore has begun ${begun}, and can continue with no other. Format the cluster again.`,
     );
   }
-  const oldest = names.length === 0 ? 'It has none at all.' : `The oldest is that of ${timeOf(names[0])}.`;
-  return failure(
-    'RESOURCE_NOT_FOUND',
-    `The backup has no readable recovery point up to the given time. ${oldest}`,
-  );
+  const oldest = names.length === 0 ? 'It has none at all.' : `The oldest is that of ${pointTimeText(names[0])}.`;
+  return failure('RESOURCE_NOT_FOUND', `The backup has no readable recovery point up to the given time. ${oldest}`);
 }
 
 /** Unless the point is wanted exactly, later changes count: a user that was removed since must not come back. */

@@ -2,16 +2,13 @@ import { layeredServerConfig, resolveTopicConfig, type ServerConfig } from '@mil
 import { isInternalTopic, type MetadataImage } from '@milena/metadata';
 import { failure, hasRemoteRecords, success, type Result, type Uuid } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
-import { backupRange, type PartitionBackup } from '@milena/recovery-points';
+import { backupRange, RESTORING_KEY, type PartitionBackup } from '@milena/recovery-points';
 import { TOPIC_DEFAULTS, topicDefaults, type BackupTopic, type MetadataBackup } from '../format/metadata-entries';
 import { listPartitions } from './list-partitions';
 import type { TopicsBackup } from './load-backup';
 import type { RestorePass } from './restore-pass';
 import { namesText } from './restore-report';
 import { restorableConfig } from './restore-settings';
-
-/** The config with which a compacted topic is created, until all its records are restored. */
-export const RESTORING_KEY = 'remote.log.restore.in.progress';
 
 /** A topic of the backup, with what the recovery point and the listing add to it. */
 export interface PlannedTopic extends Readonly<BackupTopic> {
@@ -65,6 +62,8 @@ export class TopicPlanner {
       configs.set('remote.storage.enable', `${isTiered}`);
       if (isTiered && configs.has('cleanup.policy'))
         configs.set('cleanup.policy', withoutCompaction(configs.get('cleanup.policy')));
+      // Tiering has replaced compaction, without which retention would delete the latest values.
+      if (!isTiered) configs.set('cleanup.policy', this.#policyAtPoint(topic.name));
     }
     for (const [key, text] of this.#inherited) {
       // A tiered topic does not inherit compaction.
@@ -80,6 +79,10 @@ export class TopicPlanner {
     const partitionCount = Math.max(topic.partitionCount, (storedPartitions.at(-1) ?? 0) + 1);
     const retentionMs = resolveTopicConfig(configs, this.#server).number('retention.ms');
     return { ...topic, sourceId: topic.id, partitionCount, configs, kind, retentionMs, backups, storedPartitions };
+  }
+
+  #policyAtPoint(name: string): string {
+    return this.backup.point?.metadata.config({ type: 'TOPIC', name }).get('cleanup.policy') ?? 'compact';
   }
 
   warn(): void {

@@ -4,14 +4,14 @@ import { failure, NO_NODE, offset, success, type Result, type TimestampMs } from
 import { forEachConcurrently, pause, TimeSlicer } from '@milena/platform';
 import type { RestoreRecordsRequest, RestoreRecordsResponse } from '@milena/proto/broker/broker_backup';
 import { batchesOf, encodeTransactionMarker, stampBatch } from '@milena/record-batch';
-import type { CompactedBackup } from '@milena/recovery-points';
+import { RESTORING_KEY, type CompactedBackup } from '@milena/recovery-points';
 import { isObjectLost } from '@milena/remote-log';
 import type { Partition } from '@milena/replica-manager';
 import type { BackupContext } from '../backup-context';
 import { readBackupObject } from '../format/backup-object';
 import { backupSegmentKey, parseBackupSegmentKey } from '../format/point-keys';
 import { storeFailure } from '../store-failure';
-import { RESTORING_KEY, type PlannedTopic } from './plan-topics';
+import type { PlannedTopic } from './plan-topics';
 import { callLeader, change, type RestorePass } from './restore-pass';
 
 const CONCURRENT_PARTITIONS = 8;

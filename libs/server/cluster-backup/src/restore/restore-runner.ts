@@ -42,6 +42,8 @@ export class RestoreRunner {
   constructor(
     private readonly context: BackupContext,
     private readonly catalog: PointCatalog,
+    /** Has a recovery point made soon, if this broker coordinates them. */
+    private readonly requestPoint: () => void,
   ) {}
 
   /** Whether a restore or its dry run is in progress. */
@@ -112,6 +114,9 @@ export class RestoreRunner {
     const dryRun = { ...context, source, request, report, isDryRun: true };
     if (request.verify) return verifyBackup(dryRun, catalog);
     const summary = await (request.topic === '' ? restoreCluster(dryRun) : restoreTopic(dryRun, catalog));
-    return summary.ok ? success(report.add({ case: 'summary', value: summary.value })) : summary;
+    if (!summary.ok) return summary;
+    // No point has the topic under its new id, so a restore of the cluster would bring a compacted one back empty.
+    if (request.topic !== '' && !request.validateOnly) this.requestPoint();
+    return success(report.add({ case: 'summary', value: summary.value }));
   }
 }

@@ -1,14 +1,15 @@
 import { failure, inBatches, randomUuid, success, type Result, type Uuid } from '@milena/model';
 import { OBJECT_KEYS_MAX } from '@milena/platform';
+import { RESTORING_KEY } from '@milena/recovery-points';
 import { listObjects, topicPrefix } from '@milena/remote-log';
 import { listBackups, parseBackupKey } from '../format/backup-keys';
 import { MetadataBackup, type BackupTopic } from '../format/metadata-entries';
-import { pointTimeMs } from '../format/point-keys';
+import { pointTimeMs, pointTimeText } from '../format/point-keys';
 import type { KnownTopic, PointCatalog } from '../points/point-catalog';
 import { storeFailure } from '../store-failure';
 import { listPartitions } from './list-partitions';
 import { keysOf, loadPoint, readNewest, type TopicsBackup } from './load-backup';
-import { RESTORING_KEY, TopicPlanner } from './plan-topics';
+import { TopicPlanner } from './plan-topics';
 import type { RestorePass } from './restore-pass';
 import { backupSummary, checkDataLoss, type Summary } from './restore-summary';
 import { TopicRestorer } from './topic-restorer';
@@ -41,6 +42,7 @@ export async function restoreTopic(dryRun: RestorePass, catalog: PointCatalog): 
   if (planned.kind === 'empty')
     return failure('POLICY_VIOLATION', `The backup did not protect topic '${request.topic}' at that time.`);
   planner.warn();
+  if (request.asOfMs === 0) warnOfOtherTopics(dryRun, catalog, backup.topic);
   const topic = { ...planned, name, id: randomUuid((count) => platform.random.bytes(count)) };
   // A group that has never read the new name must not appear to lag behind it.
   const point = name === request.topic ? backup.point : undefined;
@@ -70,6 +72,15 @@ function checkTarget(pass: RestorePass, name: string): Result<void> {
       ? `Topic '${name}' exists; a client may have created it again. Delete it, or restore under another name with --as.`
       : `An interrupted restore has left topic '${name}' incomplete. Delete it, and repeat the restore.`;
   return failure('TOPIC_ALREADY_EXISTS', message);
+}
+
+/** A client often creates a deleted topic again, and the operator deletes that one to make room for the restore. */
+function warnOfOtherTopics({ report }: RestorePass, catalog: PointCatalog, { id, name }: BackupTopic): void {
+  const others = catalog.deletedTopics().filter((each) => each.name === name && each.topicId !== id);
+  report.warnAbout(
+    others.flatMap(({ lastPoint }) => (lastPoint === undefined ? [] : [pointTimeText(lastPoint)])),
+    `This is the most recently deleted topic '${name}'. To restore an earlier topic of that name, use --as-of with`,
+  );
 }
 
 /** Chooses the topic of the requested point, or else the most recently deleted one of that name, or else the live one. */

@@ -4,7 +4,7 @@ import { restoreTopicsRpc } from '@milena/cluster-protocol';
 import { failure, inBatches, success, type RemoteLogState, type Result } from '@milena/model';
 import { forEachConcurrently } from '@milena/platform';
 import type { RestoredPartitionSchema } from '@milena/proto/admin/backup';
-import type { CompactedBackup } from '@milena/recovery-points';
+import { RESTORING_KEY, type CompactedBackup } from '@milena/recovery-points';
 import { newObjectName, stateOfManifest, writeRebuiltManifest } from '@milena/remote-log';
 import { isRestoredInPlace } from '../backup-context';
 import type { RecoveryPoint } from '../format/recovery-point';
@@ -14,7 +14,7 @@ import { checkCompacted, checkRemoteLog, isExpired, logQuery } from './examine-p
 import { findPointLog } from './find-point-log';
 import type { FoundRemoteLog } from './find-remote-log';
 import { OffsetRestorer } from './offset-restorer';
-import { RESTORING_KEY, type PlannedTopic } from './plan-topics';
+import type { PlannedTopic } from './plan-topics';
 import { fillCompactedTopic } from './restore-compacted';
 import { change, type RestorePass } from './restore-pass';
 

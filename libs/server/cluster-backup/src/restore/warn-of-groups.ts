@@ -17,9 +17,9 @@ export async function warnOfGroups(
   const groupOf = (entry: Buffer): string => decodeOffsetEntry(entry).groupId;
   const advice = 'Share groups are not restored. Set the start offsets of these before their consumers start';
   report.warnAbout(point.offsets.get('')?.map(groupOf) ?? [], advice);
-  const unprotected = topics.filter(
-    ({ sourceId, backups }) => backups.size === 0 && point.metadata.topics.has(sourceId),
-  );
+  // By name, because a topic that was created again or restored since the point has another id.
+  const pointNames = new Set(Array.from(point.metadata.topics.values(), ({ name }) => name));
+  const unprotected = topics.filter(({ name, backups }) => backups.size === 0 && pointNames.has(name));
   if (unprotected.length === 0) return;
   const unprotectedIds = new Set(unprotected.map(({ sourceId }) => sourceId));
   const related = new Map<string, Set<string>>();

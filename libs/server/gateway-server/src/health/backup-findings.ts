@@ -1,7 +1,8 @@
-import { brokerName } from '@milena/admin-api';
+import { brokerName, topicName } from '@milena/admin-api';
 import type { Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import type { BackupStatus } from '@milena/proto/broker/broker_backup';
+import { RESTORING_KEY } from '@milena/recovery-points';
 import { describeLoss } from '../backup/describe-loss';
 import { isOverdue, recoveryPointMs } from '../backup/recovery-point-age';
 import type { StorageReport } from '../tiering/tiered-storage';
@@ -21,8 +22,8 @@ interface Reports {
 }
 
 /**
- * Describes a backup that has a pinned upload, fails, is overdue or suspended, or omits the users. A disabled backup is no
- * finding.
+ * Describes a backup that has a pinned upload, fails, is overdue or suspended, or omits the users, and an interrupted
+ * restore of a topic. A disabled backup is no finding.
  */
 export function backupFindings(image: MetadataImage, reports: Reports, nowMs: number): readonly Finding[] {
   const { backups, storage } = reports;
@@ -37,6 +38,7 @@ export function backupFindings(image: MetadataImage, reports: Reports, nowMs: nu
     ...(loss === undefined ? [] : [{ code: 'BACKUP_FAILING' as const, ...loss, resources: [] }]),
     // A part that fails also holds the recovery point back.
     ...(failing.length === 0 ? overduePoint(image, reports, nowMs) : [failingBackup(image, failing, storage)]),
+    ...incompleteTopics(image, backups),
     ...(isKeyMissing && hasUsers(image) ? [WITHOUT_USERS] : []),
   ];
 }
@@ -60,6 +62,23 @@ function overduePoint(image: MetadataImage, { backups, storage, nodes }: Reports
         '`milena backup status` shows what the next point waits for. Fix that, and run `milena backup create --wait`.',
       resources: [brokerName(brokerId)],
       ...storeCause(storage.filter((report) => report.brokerId === brokerId)),
+    },
+  ];
+}
+
+function incompleteTopics(image: MetadataImage, backups: readonly BackupReport[]): readonly Finding[] {
+  // An interrupted restore of the cluster is resumed instead, and `failingBackup` reports it.
+  if (image.restore?.isComplete === false || backups.some(({ status }) => status.restoring)) return [];
+  const topics = [...image.configuredResources()]
+    .filter((resource) => resource.type === 'TOPIC' && image.configValue(resource, RESTORING_KEY) === 'true')
+    .map(({ name }) => name);
+  if (topics.length === 0) return [];
+  return [
+    {
+      code: 'TOPIC_RESTORE_INCOMPLETE',
+      problem: `The restore of ${named('topic', topics)} was interrupted, so clients can neither read nor write there.`,
+      action: 'Run `milena topic delete TOPIC`, and repeat the restore.',
+      resources: topics.map(topicName),
     },
   ];
 }

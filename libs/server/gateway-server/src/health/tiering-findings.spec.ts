@@ -137,6 +137,13 @@ describe('the backup', () => {
     ]);
   });
 
+  it('reports a topic whose restore was interrupted, but not one that is being restored', async () => {
+    const key = { name: 'remote.log.restore.in.progress', value: 'true' };
+    const records = [{ type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 'orders', ...key }] as const;
+    expect(codes(await tiered({}, { backups: { 1: {} }, records }))).toEqual(['TOPIC_RESTORE_INCOMPLETE']);
+    expect(codes(await tiered({}, { backups: { 1: { restoring: true } }, records }))).toEqual([]);
+  });
+
   it('needs a key only if the cluster has users', async () => {
     const backups = { 1: { encrypted: false } };
     expect(codes(await tiered({}, { backups }))).toEqual([]);

@@ -229,6 +229,19 @@ describe('a compacted topic', () => {
     expect(cluster.topicKeys()).toEqual([]);
   });
 
+  it('is restored with compaction if it was made a tiered topic after the point', async () => {
+    const source = await withCompactedTopic([1]);
+    await source.append(TOPIC.name, [['k', 'a']]);
+    await source.makePoint();
+    const resource = { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: TOPIC.name } as const;
+    const changes = Object.entries({ 'cleanup.policy': 'delete', ...TIERED });
+    source.log.append(changes.map(([name, value]) => ({ ...resource, name, value })));
+    await source.backUp(1);
+    const cluster = await restored(source);
+    expect(await cluster.records(TOPIC.name)).toEqual(['0 k=a']);
+    expect(cluster.log.image.configValue({ type: 'TOPIC', name: TOPIC.name }, 'cleanup.policy')).toBe('compact');
+  });
+
   it('uploads only its new records', async () => {
     const cluster = await withCompactedTopic([1]);
     await cluster.append(TOPIC.name, [['a', 'x'.repeat(50_000)]]);

@@ -69,6 +69,41 @@ describe('the restore of one topic', () => {
     ]);
   });
 
+  it.each([[[]], [['c']]])('reports records as deleted, not lost, that were deleted before %j', async (later) => {
+    const cluster = await runningCluster();
+    cluster.deleteRecords(1, 2);
+    await cluster.writeSegments(...later);
+    await cluster.makePoint();
+    await cluster.time.advance(5 * DELETE_DELAY_MS);
+    if (later.length > 0) await deleteTopics(cluster);
+    const report = await cluster.restore({ topic: TOPIC.name, newTopic: 'old', asOfMs: cluster.pointMs });
+    expect(report).toMatchObject({ error: undefined, losses: [] });
+    expect(report.warnings).toContain('were deleted since the backup: old-0');
+  });
+
+  it('names an earlier deleted topic of the same name', async () => {
+    const cluster = await runningCluster();
+    const firstMs = await cluster.makePoint();
+    await deleteTopics(cluster);
+    await cluster.createPlainTopic('table', 71, { 'cleanup.policy': 'compact' });
+    await cluster.makePoint();
+    cluster.log.append([{ type: 'RemoveTopicRecord', topicId: testUuid(71) }]);
+    await cluster.time.advance(100);
+    const { warnings } = await cluster.restore({ topic: 'table', validateOnly: true });
+    expect(warnings).toContain(`use --as-of with: ${new Date(firstMs).toISOString()}`);
+  });
+
+  it('makes a recovery point, so that a restore of the cluster has a restored compacted topic', async () => {
+    const source = await runningCluster();
+    await deleteTopics(source);
+    await source.makePoint();
+    await source.restore({ topic: 'table' });
+    await source.time.advance(1_000);
+    const cluster = await source.successor();
+    await cluster.restore({ takeOver: true });
+    expect(await cluster.records('table')).toEqual(['0 k=a']);
+  });
+
   it('brings back a tiered topic that has lived between two points', async () => {
     const cluster = await runningCluster();
     await cluster.createPlainTopic('brief', 71, { 'remote.storage.enable': 'true', 'remote.upload.interval.ms': '1' });
