@@ -95,7 +95,7 @@ export async function verifyBackup(options: VerifyOptions): Promise<void> {
         summaryLines: (summary) => [
           `The backup at ${printable(summary.sourceUrl)} ${outcome(summary)}`,
           pointLine(summary),
-          `Topics: ${summary.topicCount}. Groups: ${summary.groupCount}.`,
+          `Topics: ${summary.topicCount}.`,
         ],
       },
     );
@@ -137,7 +137,8 @@ async function printReport(options: ReportOptions, { start, summaryLines, advice
   const printResult = async (summary: RestoreSummary) => {
     if (output === 'table') {
       const table = options.partitions ? partitionTable(topics) : topicTable(topics);
-      return void process.stdout.write(`${table}\n${summaryLines(summary).join('\n')}\n`);
+      const lines = [...(topics.length === 0 ? [] : [table]), ...summaryLines(summary)];
+      return void process.stdout.write(`${lines.join('\n')}\n`);
     }
     const data = {
       ...messageJson(RestoreSummarySchema, summary),

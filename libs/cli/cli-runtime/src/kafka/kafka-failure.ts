@@ -33,6 +33,8 @@ const HINTS: Partial<Record<ErrorName, string>> = {
 
 /** During and after a migration from ZooKeeper, a healthy quorum may reject changes with NOT_CONTROLLER, too. */
 const MIGRATION_REASON = /migration|ZooKeeper/;
+/** An error of the backup names its own next step, and the usual one would be wrong. */
+const BACKUP_REASON = / (backup|recovery point|restore) | was purged/;
 
 /**
  * Throws unless `code` is 0, with a message like `topic orders: TOPIC_ALREADY_EXISTS: <broker's or default message>;
@@ -62,6 +64,7 @@ export function kafkaFailure(subject: string, name: ErrorName, message?: string 
 
 /** Appends the next step for the error `name` to its message, if there is one. */
 export function withHint(name: ErrorName, text: string): string {
+  if (BACKUP_REASON.test(text)) return text;
   const isSuspended = name === 'NOT_CONTROLLER' && MIGRATION_REASON.test(text);
   const hint = isSuspended ? 'milena migrate status shows the next step' : HINTS[name];
   return hint === undefined ? text : `${text.replace(/\.$/, '')}; ${hint}`;

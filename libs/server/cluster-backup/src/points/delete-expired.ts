@@ -78,6 +78,10 @@ export async function purgeDeletedTopic(context: BackupContext, catalog: PointCa
   const topicIds = [...catalog.deletedTopics().map(({ topicId }) => topicId), ...catalog.purged].filter(
     (topicId) => nameOf(topicId) === name && image.topicById(topicId) === undefined,
   );
+  if (topicIds.length === 0 && catalog.unreadableCount > 0) {
+    const message = `The backup may have a deleted topic '${name}' in ${catalog.unreadableCount} recovery point(s) that are corrupt or have another key. Its objects stay until those expire.`;
+    return failure('POLICY_VIOLATION', message);
+  }
   if (topicIds.length === 0) return failure('UNKNOWN_TOPIC_OR_PARTITION', `The backup has no deleted topic '${name}'.`);
   let objectCount = 0;
   for (const topicId of topicIds) {

@@ -107,6 +107,11 @@ export class PointCatalog {
     for (const topicId of this.#tombstones.keys()) if (!remoteTombstones.has(topicId)) this.#tombstones.delete(topicId);
   }
 
+  /** The number of points that are corrupt, or were written with another key. */
+  get unreadableCount(): number {
+    return this.names.filter((name) => this.#isReadable.get(name) === false).length;
+  }
+
   /** Whether a point may refer to the backup segment `key`, which was uploaded for the point with `rank`. */
   mayReferTo(key: string, rank: string): boolean {
     return this.#segments.has(key) || this.names.some((name) => name > rank && this.#isReadable.get(name) !== true);

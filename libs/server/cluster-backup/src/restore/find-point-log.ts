@@ -1,5 +1,13 @@
 import { emptyRemoteLog, hasRemoteRecords, maxOffset, type RemoteLogState } from '@milena/model';
-import { isObjectLost, readManifest, segmentKeys, stateOfManifest, type RemoteResult } from '@milena/remote-log';
+import {
+  isObjectLost,
+  parseObjectName,
+  readManifest,
+  segmentKeys,
+  stateOfManifest,
+  type RemoteResult,
+  type RemoteSegment,
+} from '@milena/remote-log';
 import { findRemoteLog, type FoundRemoteLog, type RemoteLogQuery } from './find-remote-log';
 
 /** A partition to restore from a recovery point. */
@@ -20,6 +28,8 @@ export async function findPointLog(query: PointLogQuery, signal: AbortSignal): P
   const known = point === undefined || (query.known?.version ?? -1) > point.version ? query.known : point;
   const newest = await findRemoteLog({ store, partition, known }, signal);
   if (!newest.ok || point === undefined) return newest;
+  if (isExact && hasDiverged(newest.value, point))
+    return findRemoteLog({ store, partition, known: point, onlyKnown: ['manifest', 'index'] }, signal);
   const hasStart = ({ state }: FoundRemoteLog): boolean =>
     state.startOffset <= point.startOffset && hasRemoteRecords(state);
   const ofNewest = { ok: true, value: isExact ? cutAt(newest.value, query, point) : newest.value } as const;
@@ -36,6 +46,14 @@ export async function findPointLog(query: PointLogQuery, signal: AbortSignal): P
     return { ok: true, value: { ...found.value, state, losses: isExact ? [] : newest.value.losses } };
   }
   return ofNewest;
+}
+
+/** Whether the offsets of the point now have other records or none, as after a restore of an earlier point. */
+function hasDiverged({ state, segments }: FoundRemoteLog, point: RemoteLogState): boolean {
+  const ownerOf = (name: string): string | undefined => parseObjectName(name)?.ownerTag;
+  const isReplacement = ({ name, baseOffset }: RemoteSegment): boolean =>
+    baseOffset < point.endOffset && name > point.manifest && ownerOf(name) !== ownerOf(point.manifest);
+  return hasRemoteRecords(point) && (state.endOffset < point.endOffset || segments.some(isReplacement));
 }
 
 /** Leaves out the segments after the point. */

@@ -3,7 +3,10 @@ import { isInternalTopic, type MetadataImage } from '@milena/metadata';
 import { failure, hasRemoteRecords, success, type Result, type Uuid } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
 import { backupRange, RESTORING_KEY, type PartitionBackup } from '@milena/recovery-points';
+import { listObjects } from '@milena/remote-log';
 import { TOPIC_DEFAULTS, topicDefaults, type BackupTopic, type MetadataBackup } from '../format/metadata-entries';
+import { PURGED_PREFIX } from '../format/point-keys';
+import { storeFailure } from '../store-failure';
 import { listPartitions } from './list-partitions';
 import type { TopicsBackup } from './load-backup';
 import type { RestorePass } from './restore-pass';
@@ -102,16 +105,21 @@ export class TopicPlanner {
 export async function planTopics(pass: RestorePass, backup: TopicsBackup): Promise<Result<readonly PlannedTopic[]>> {
   const withObjects = await listPartitions(pass);
   if (!withObjects.ok) return withObjects;
+  const markers = await listObjects({ store: pass.source, signal: pass.signal }, PURGED_PREFIX);
+  if (!markers.ok) return storeFailure(markers.error);
   const planner = new TopicPlanner(pass, backup);
+  const purged: string[] = [];
   const topics: PlannedTopic[] = [];
   const slicer = new TimeSlicer(pass.platform);
   for (const topic of backup.metadata.topics.values()) {
     if (slicer.isDue()) await slicer.pause();
     if (isInternalTopic(topic.name) || topic.name === pass.config.server.string('schema.registry.topic')) continue;
-    topics.push(planner.plan(topic, withObjects.value.get(topic.id)));
+    if (markers.value.has(PURGED_PREFIX + topic.id)) purged.push(topic.name);
+    else topics.push(planner.plan(topic, withObjects.value.get(topic.id)));
   }
   if (!pass.request.verify) {
     planner.warn();
+    pass.report.warnAbout(purged, 'These topics were deleted and purged since, and are not restored');
     const untiered = topics.flatMap(({ id, name, kind }) =>
       kind !== 'tiered' && withObjects.value.has(id) ? [name] : [],
     );

@@ -1,3 +1,4 @@
+import { isInternalTopic } from '@milena/metadata';
 import { failure, inBatches, randomUuid, success, type Result, type Uuid } from '@milena/model';
 import { OBJECT_KEYS_MAX } from '@milena/platform';
 import { RESTORING_KEY } from '@milena/recovery-points';
@@ -66,6 +67,8 @@ function checkTarget(pass: RestorePass, name: string): Result<void> {
   const image = pass.image();
   if (image.restore?.isComplete === false)
     return failure('POLICY_VIOLATION', 'The restore of the cluster is not complete.');
+  if (isInternalTopic(name) || name === pass.config.server.string('schema.registry.topic'))
+    return failure('INVALID_TOPIC_EXCEPTION', `'${name}' is the name of an internal topic.`);
   if (image.topicByName(name) === undefined) return success(undefined);
   const message =
     image.configValue({ type: 'TOPIC', name }, RESTORING_KEY) === undefined

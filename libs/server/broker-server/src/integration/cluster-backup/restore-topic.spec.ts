@@ -81,6 +81,46 @@ describe('the restore of one topic', () => {
     expect(report.warnings).toContain('were deleted since the backup: old-0');
   });
 
+  it.each([[[]], [['x']], [['x', 'y', 'z']]])(
+    'has the records of a point that was rolled back, after %j',
+    async (later) => {
+      const source = await runningCluster();
+      const asOfMs = await source.makePoint();
+      const cluster = await source.successor();
+      await cluster.restore({ takeOver: true, asOfMs: source.pointMs });
+      // The new cluster's clock starts where that of the source did.
+      await cluster.time.advance(asOfMs - cluster.time.clock.wallMs() + 1);
+      for (const value of later) await cluster.append(TOPIC.name, [['k', value]]);
+      await cluster.makePoint();
+      const report = await cluster.restore({ topic: TOPIC.name, newTopic: 'old', asOfMs });
+      expect(report).toMatchObject({ error: undefined, losses: [] });
+      expect(await cluster.records('old')).toEqual(['0 null=a', '1 null=b']);
+    },
+  );
+
+  it('says that a purge cannot see into unreadable points', async () => {
+    const cluster = await runningCluster();
+    for (const key of cluster.uploads('points')) cluster.objectService.corrupt(`${STORE_URL}/${key}`);
+    await deleteTopics(cluster);
+    cluster.kill(1);
+    await cluster.start(1);
+    expect(await cluster.time.resolve(cluster.backup().purgeDeletedTopic('table'))).toMatchObject({
+      error: { message: expect.stringContaining('stay until those expire') },
+    });
+  });
+
+  it('is left out by a restore of an earlier point after a purge', async () => {
+    const source = await runningCluster();
+    await deleteTopics(source);
+    await source.time.resolve(source.backup().purgeDeletedTopic('table'));
+    const report = await (await source.successor()).restore({ takeOver: true, asOfMs: source.pointMs });
+    expect(report).toMatchObject({
+      error: undefined,
+      losses: [],
+      warnings: expect.stringContaining('not restored: table'),
+    });
+  });
+
   it('names an earlier deleted topic of the same name', async () => {
     const cluster = await runningCluster();
     const firstMs = await cluster.makePoint();
@@ -122,6 +162,8 @@ describe('the restore of one topic', () => {
     const request = { topic: TOPIC.name, newTopic: 'copy' };
     expect((await cluster.restore({ ...request, validateOnly: true })).topics[0]?.partitions[0]?.endOffset).toBe(2n);
     expect((await cluster.restore({ ...request, newTopic: 'no name' })).error?.code).toBe('INVALID_TOPIC_EXCEPTION');
+    for (const newTopic of ['_schemas', '__consumer_offsets'])
+      expect((await cluster.restore({ ...request, newTopic })).error?.code).toBe('INVALID_TOPIC_EXCEPTION');
     cluster.objectService.inject({ operation: 'put', keyIncludes: '.manifest', fault: 'denied' });
     expect((await cluster.restore(request)).error?.code).toBe('KAFKA_STORAGE_ERROR');
     expect({ keys: cluster.topicKeys(), topic: cluster.log.image.topicByName('copy') }).toEqual({ keys: before });
