@@ -91,7 +91,8 @@ export async function run(note: Note, { startCluster }: CaseContext) {
   const store = startDirectoryStore();
   let cluster, writer;
   try {
-    const set = ['follower.fetch.last.tiered.offset.enable=true'];
+    // A recovery point would upload the tail too.
+    const set = ['follower.fetch.last.tiered.offset.enable=true', 'remote.log.backup.interval.ms=-1'];
     cluster = await startCluster(store.clusterOptions({ controllers: 1, brokers: 4, gateways: 1, set }));
     // The leader retains everything, so nothing forces the new replica to skip a record.
     await createTieredTopic(cluster, topic, { configs: { 'local.retention.bytes': -2 } });

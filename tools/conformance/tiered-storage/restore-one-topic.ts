@@ -94,7 +94,7 @@ async function purge(cluster: Cluster, store: TestStore, originals: readonly str
     (await recordKeys(store)).filter((key) => originals.includes(key)),
     [],
   );
-  await expectFailure(cluster, ['backup', 'purge', TIERED], { code: 1, reason: /deleted topic/ });
+  await expectFailure(cluster, ['backup', 'purge', `${TIERED}-earlier`], { code: 3, reason: /no deleted topic/ });
   await expectNumbered(cluster, TIERED, { from: 0, end: SECOND_END + 10 });
   await backUp(cluster);
   await milena(cluster, 'backup', 'verify', '--checksums');

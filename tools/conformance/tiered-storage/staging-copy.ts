@@ -50,7 +50,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const { stdout, stderr } = await administer(staging, ['restore', '--dry-run']);
     match(stdout, /^orders +1 +1 +\d{4} +[\d.]+ \w+ +- +\d{4}-/m);
     match(stdout, /^untiered .*EMPTY/m);
-    match(stdout, /^Metadata as of \d{4}-.*\nGroup offsets as of \d{4}-.* \(uploaded only after a change\)\.$/m);
+    match(stdout, /^Recovery point: \d{4}-.*\nMetadata as of \d{4}-/m);
     match(stdout, /^Schemas as of \d{4}-/m);
     match(stderr, /too few brokers .*orders \(1 instead of 2\)/);
     equal(copies, 0);
