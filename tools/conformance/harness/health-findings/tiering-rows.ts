@@ -31,6 +31,7 @@ const TIERED = {
 };
 /** This many records of `produce` fill three segments. */
 const RECORDS = 350;
+const AS_JSON = { edit: (args: string[]) => [...args, '-o', 'json'] };
 const UNAVAILABLE = 'OBJECT_STORE_UNAVAILABLE';
 /** The store may fail before the objects of the previous row's topic are deleted. */
 const EARLIER_DELETION = 'OBJECT_DELETION_FAILING';
@@ -151,24 +152,29 @@ export const tieringRows: RowGroup = {
     {
       code: 'TOPIC_RESTORE_INCOMPLETE',
       produce: (operated) =>
-        operated.createTopic('half', [[1]], { 'cleanup.policy': 'compact', 'remote.log.restore.in.progress': 'true' }),
+        operated.createTopic('half', [[1, 2]], {
+          'cleanup.policy': 'compact',
+          'remote.log.restore.in.progress': 'true',
+        }),
       async remedy(operated, finding) {
         await operated.follow(finding, /^topic delete/, { values: { TOPIC: 'half' } });
       },
+      // The row's end deletes its topic.
+      restore: (operated) => operated.call('TopicService/CreateTopic', { topic: { name: 'topics/half' } }),
     },
     {
       code: 'RECOVERY_POINT_OVERDUE',
       async produce(operated) {
         await operated.createTopic('held', [[1]], TIERED);
+        await operated.milena(['backup', 'create', '--wait']);
         openTransaction(operated, 'held', 20);
         // A point is overdue after a minute at the earliest, and the row waits for its finding no longer than that.
         await delay(30_000);
       },
       tolerated: ['UPLOADS_DELAYED'],
       async remedy(operated, finding) {
-        const edit = (args: string[]) => [...args, '-o', 'json'];
         const backup: CliOutputs['backup status'] = JSON.parse(
-          await operated.follow(finding, /^backup status/, { edit }),
+          await operated.follow(finding, /^backup status/, AS_JSON),
         );
         expect(backup.overdue, 'the backup is not overdue');
         match(backup.problems.join(), /held-0.*transaction/);
@@ -231,6 +237,8 @@ export const tieringRows: RowGroup = {
         await createUploaded(operated, 'deleted');
         store.proxy.fault = ({ operation }) => (operation === 'delete' ? 'denied' : undefined);
         await operated.deleteTopics();
+        // Otherwise the backup holds the topic, because its recovery points cannot be deleted either.
+        await operated.milena(['backup', 'purge', 'deleted'], 1);
       },
       report: [UNAVAILABLE, `OBJECT_DELETION_FAILING < ${UNAVAILABLE}`],
       tolerated: ['BACKUP_FAILING'],
@@ -245,7 +253,7 @@ export const tieringRows: RowGroup = {
       report: [UNAVAILABLE, `BACKUP_FAILING < ${UNAVAILABLE}`],
       tolerated: [EARLIER_DELETION],
       async remedy(operated, finding) {
-        match(await operated.follow(finding, /^backup status/), /InvalidAccessKeyId/);
+        match(await operated.follow(finding, /^backup status/, AS_JSON), /InvalidAccessKeyId/);
         await heal();
         await operated.follow(finding, /^backup create/);
       },
