@@ -107,7 +107,7 @@ export async function verifyBackup(options: VerifyOptions): Promise<void> {
 }
 
 function commonFields({ dryRun, allowDataLoss, unlimitedRetention, asOf }: CommonOptions) {
-  const time = asOf !== undefined && { asOf: timestampFromMs(asOf) };
+  const time = asOf !== undefined && { asOfTime: timestampFromMs(asOf) };
   return { validateOnly: dryRun, allowDataLoss, unlimitedRetention, ...time };
 }
 

@@ -142,11 +142,11 @@ describe('BackupService', () => {
 
   it.each([
     ['RestoreCluster', {}, { asOfMs: 0, topic: '', verify: false }],
-    ['RestoreCluster', { asOf: timestampFromMs(0) }, { asOfMs: 1 }],
+    ['RestoreCluster', { asOfTime: timestampFromMs(0) }, { asOfMs: 1 }],
     ['RestoreTopic', { name: 'topics/a' }, { topic: 'a', newTopic: '', validateOnly: false }],
     [
       'RestoreTopic',
-      { name: 'topics/a', newName: 'topics/b', asOf: timestampFromMs(1_250), validateOnly: true },
+      { name: 'topics/a', newName: 'topics/b', asOfTime: timestampFromMs(1_250), validateOnly: true },
       { topic: 'a', newTopic: 'b', asOfMs: 1_250, validateOnly: true },
     ],
     ['VerifyBackup', { checksums: true }, { verify: true, checksums: true }],

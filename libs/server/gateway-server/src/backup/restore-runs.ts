@@ -43,8 +43,8 @@ export async function* restoreCluster(
   for (const { response } of brokers.value) if (!response.ok) return yield response;
   const running = brokers.value.find(({ response }) => response.ok && response.value.status.restoring);
   const { brokerId = -1 } = running ?? brokers.value[0] ?? {};
-  const { validateOnly, takeOver, allowDataLoss, unlimitedRetention, asOf } = request;
-  const options = { validateOnly, takeOver, allowDataLoss, unlimitedRetention, asOfMs: asOfMs(asOf) };
+  const { validateOnly, takeOver, allowDataLoss, unlimitedRetention, asOfTime } = request;
+  const options = { validateOnly, takeOver, allowDataLoss, unlimitedRetention, asOfMs: asOfMs(asOfTime) };
   yield* run(context, brokerId, options, call);
 }
 
@@ -56,9 +56,9 @@ export async function* restoreTopic(
 ): AdminStream<typeof BackupService, 'restoreTopic'> {
   const id = coordinatorId(context);
   if (!id.ok) return yield id;
-  const { name, newName, validateOnly, allowDataLoss, unlimitedRetention, asOf } = request;
+  const { name, newName, validateOnly, allowDataLoss, unlimitedRetention, asOfTime } = request;
   const names = { topic: resourceId(name), newTopic: newName === '' ? '' : resourceId(newName) };
-  const options = { ...names, validateOnly, allowDataLoss, unlimitedRetention, asOfMs: asOfMs(asOf) };
+  const options = { ...names, validateOnly, allowDataLoss, unlimitedRetention, asOfMs: asOfMs(asOfTime) };
   yield* run(context, id.value, options, call);
 }
 
@@ -73,9 +73,9 @@ export async function* verifyBackup(
   yield* run(context, id.value, { verify: true, checksums }, call);
 }
 
-/** The broker reads 0 as no time, so a time before 1970 must not become 0. */
+/** The broker reads 0 as no time, so the first millisecond of 1970 must not become 0. */
 function asOfMs(time: Timestamp | undefined): number {
-  return time === undefined ? 0 : Math.min(Math.max(1, timestampMs(time)), Number.MAX_SAFE_INTEGER);
+  return time === undefined ? 0 : Math.max(1, timestampMs(time));
 }
 
 /** Starts a restore or a verification on a broker, or joins the same one, and yields its report. */

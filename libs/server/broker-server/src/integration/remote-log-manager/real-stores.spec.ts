@@ -42,7 +42,7 @@ describe('the backup', () => {
   async function backedUp(): Promise<BackupFixture> {
     const cluster = await new BackupFixture().startWithTopic([1]);
     await cluster.commit('billing', 1);
-    for (let round = 0; round < 3; round += 1) await cluster.backUp(1);
+    for (let round = 0; round < 3; round += 1) await cluster.makePoint();
     return cluster;
   }
 
