@@ -166,11 +166,18 @@ async function deleteStrayDirectories({ cluster, history, print }: Run) {
  */
 async function deleteUnexplainedObjects({ cluster, history, timeline, print }: Run) {
   const hadOutage = timeline.some(({ title }) => /last-replica|kill-all/.test(title));
-  if (!hadOutage || !isReported(history, 'UNEXPLAINED_OBJECTS')) return;
+  // A broker marks such an upload when it starts, but health reports it only after the leader's next sweep.
+  const exist = async () =>
+    isReported(history, 'UNEXPLAINED_OBJECTS') ||
+    ((await cluster.store?.objects('topics/')) ?? []).some(({ key }) => key.endsWith('.unexplained'));
+  if (!hadOutage || !(await exist())) return;
   print('delete the unexplained objects');
   const key = 'remote.log.unexplained.retention.ms';
   await cluster.operator.milena(['config', 'set', 'broker', 'default', `${key}=0`]);
-  await waitFor(() => (isReported(history, 'UNEXPLAINED_OBJECTS') ? 'the unexplained objects remain' : undefined));
+  await waitFor(async () => {
+    await sleepSeconds(2);
+    return (await exist()) ? 'the unexplained objects remain' : undefined;
+  });
   await cluster.operator.milena(['config', 'set', 'broker', 'default', '--delete', key]);
 }
 
