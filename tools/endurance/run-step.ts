@@ -166,10 +166,10 @@ async function deleteStrayDirectories({ cluster, history, print }: Run) {
  */
 async function deleteUnexplainedObjects({ cluster, history, timeline, print }: Run) {
   const hadOutage = timeline.some(({ title }) => /last-replica|kill-all/.test(title));
-  // A broker marks such an upload when it starts, but health reports it only after the leader's next sweep.
+  // A starting broker marks such an upload with the time 0, but health reports it only after the leader's next sweep.
   const exist = async () =>
     isReported(history, 'UNEXPLAINED_OBJECTS') ||
-    ((await cluster.store?.objects('topics/')) ?? []).some(({ key }) => key.endsWith('.unexplained'));
+    ((await cluster.store?.objects('topics/')) ?? []).some(({ key }) => key.endsWith('-0.unexplained'));
   if (!hadOutage || !(await exist())) return;
   print('delete the unexplained objects');
   const key = 'remote.log.unexplained.retention.ms';

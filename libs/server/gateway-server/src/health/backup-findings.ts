@@ -76,8 +76,9 @@ function incompleteTopics(image: MetadataImage, backups: readonly BackupReport[]
   return [
     {
       code: 'TOPIC_RESTORE_INCOMPLETE',
-      problem: `The restore of ${named('topic', topics)} was interrupted, so clients can neither read nor write there.`,
-      action: 'Run `milena topic delete TOPIC`, and repeat the restore.',
+      problem: `Clients can neither read nor write ${named('topic', topics)}, because ${RESTORING_KEY} is set and no broker reports a restore.`,
+      // The config does not prove that a restore has created the topic, which may have records that no backup has.
+      action: `If a restore has created the topic and has failed, run \`milena topic delete TOPIC\`, and repeat the restore. If ${RESTORING_KEY} was set by hand, keep the topic and delete that config.`,
       resources: topics.map(topicName),
     },
   ];
