@@ -88,6 +88,35 @@ describe('producer state', () => {
     expect(produce(state, { sequence: 0, records: 2 })).toEqual(['OUT_OF_ORDER_SEQUENCE_NUMBER']);
   });
 
+  describe('after a change of leader', () => {
+    /** Batches of one record with the sequences `from` to `to`, each at the offset of its sequence. */
+    const batches = (from: number, to: number, leaderEpoch: number): Produced[] =>
+      Array.from({ length: to - from + 1 }, (_, at) => ({ sequence: from + at, base: from + at, leaderEpoch }));
+    const recognized = (state: ProducerState, to: number) =>
+      batches(0, to, 0).flatMap((batch) => (state.check(header(batch)).ok ? [batch.sequence] : []));
+
+    it('recognizes the five batches that may still be in flight to the former leader', () => {
+      const state = new ProducerState();
+      produce(state, ...batches(0, 9, 0), ...batches(10, 99, 1));
+      expect(recognized(state, 99)).toEqual([5, 6, 7, 8, 9, 95, 96, 97, 98, 99]);
+      expect(state.check(header({ sequence: 7 }))).toMatchObject({ value: { kind: 'duplicate', firstOffset: 7 } });
+    });
+
+    it('retains ten batches however often the leader changes', () => {
+      const state = new ProducerState();
+      for (let epoch = 0; epoch < 10; epoch += 1) produce(state, ...batches(epoch * 7, epoch * 7 + 6, epoch));
+      expect(recognized(state, 69)).toEqual([58, 59, 60, 61, 62, 65, 66, 67, 68, 69]);
+    });
+
+    it('does not take a new batch for one of the former leader when the sequences have wrapped', () => {
+      const state = new ProducerState();
+      produce(state, ...batches(0, 4, 0), ...batches(5, 9, 1));
+      state.update(header({ sequence: MAX, base: MAX, leaderEpoch: 1 }));
+      const [first, second] = batches(0, 1, 1).map((batch) => ({ ...batch, base: MAX + 1 + batch.sequence }));
+      expect(produce(state, second!, first!, first!)).toEqual(['OUT_OF_ORDER_SEQUENCE_NUMBER', 'append', 'duplicate']);
+    });
+  });
+
   it('treats a batch that only overlaps an earlier one as out of order, not as a duplicate', () => {
     const state = new ProducerState();
     produce(state, { sequence: 0, records: 4 });

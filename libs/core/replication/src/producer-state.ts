@@ -15,13 +15,15 @@ import { OpenTransactions, type EndedTransaction } from './open-transactions';
 
 /**
  * Number of batches retained per producer for duplicate detection, and so the most that a producer may have in flight
- * (KIP-98, KAFKA-5494).
+ * to one broker (KIP-98, KAFKA-5494). As many again are retained from before the last change of leader.
  */
 const PRODUCER_BATCHES_MAX = 5;
 
 /** The largest sequence number, after which sequences wrap to 0. */
 const SEQUENCE_MAX = 0x7fffffff;
 const NO_SEQUENCE = -1;
+/** A batch that is this many offsets behind its producer's newest one may share its sequences with a future batch. */
+const WRAP_DISTANCE = 2 ** 30;
 
 /** Sequence numbers and offsets of one appended batch. `offsetDelta` is its record count minus one. */
 export interface ProducerBatch {
@@ -87,7 +89,7 @@ export function firstSequence({ lastSequence, offsetDelta }: ProducerBatch): num
 
 /**
  * The idempotent and transactional producer state of one partition (KIP-98; Kafka's ProducerStateManager): each
- * producer's last five batches and open transaction. `check` validates a batch before the leader appends it; `update`
+ * producer's last batches and open transaction. `check` validates a batch before the leader appends it; `update`
  * and `endTransaction` apply batches that are in the log. Beyond `producersMax` producers, the least recently active
  * one without an open transaction is evicted as if it had expired.
  *
@@ -99,6 +101,8 @@ export class ProducerState {
   readonly #producers = new Map<ProducerId, ProducerEntry>();
   readonly transactions = new OpenTransactions();
   #mayHaveDropped = false;
+  /** The leader epoch of the newest batch with a producer id, and the offset of the first such batch in that epoch. */
+  #leadership = { epoch: NO_EPOCH, firstOffset: NO_OFFSET };
 
   constructor(
     public mirrored: MirroredEpochs = { firstLocalEpoch: undefined },
@@ -208,13 +212,15 @@ export class ProducerState {
     const { producerId, producerEpoch, baseOffset, maxTimestamp, isTransactional } = header;
     const isMirrored = this.#isMirrored(header);
     if (producerId === NO_PRODUCER_ID || (isMirrored && !isTransactional)) return;
+    const { partitionLeaderEpoch: epoch } = header;
+    if (epoch !== this.#leadership.epoch) this.#leadership = { epoch, firstOffset: baseOffset };
     const known = this.#producers.get(producerId);
     const earlier = known?.epoch === producerEpoch ? known.batches : [];
     const begins = isTransactional && (known === undefined || known.currentTxnFirstOffset === NO_OFFSET);
     this.#put({
       producerId,
       epoch: producerEpoch,
-      batches: header.baseSequence === NO_SEQUENCE ? earlier : withNewest(earlier, of(header)),
+      batches: header.baseSequence === NO_SEQUENCE ? earlier : withNewest(earlier, of(header), this.#leadership),
       lastTimestamp: maxTimestamp,
       coordinatorEpoch: isMirrored ? MIRROR_COORDINATOR_EPOCH : (known?.coordinatorEpoch ?? NO_EPOCH),
       currentTxnFirstOffset: begins ? baseOffset : (known?.currentTxnFirstOffset ?? NO_OFFSET),
@@ -260,6 +266,7 @@ export class ProducerState {
   /** Replaces all producer state, for example with the entries of a producer snapshot. */
   restore(entries: Iterable<ProducerEntry>): void {
     this.#mayHaveDropped = true;
+    this.#leadership = { epoch: NO_EPOCH, firstOffset: NO_OFFSET };
     this.#producers.clear();
     this.transactions.clear();
     for (const entry of entries) this.#put(entry);
@@ -287,10 +294,22 @@ export class ProducerState {
   }
 }
 
-/** Adds a batch and drops the oldest if there are too many. The result outlives the request, so it has no spare capacity. */
-function withNewest(earlier: readonly ProducerBatch[], newest: ProducerBatch): readonly ProducerBatch[] {
-  if (earlier.length < PRODUCER_BATCHES_MAX) return [...earlier, newest];
-  return earlier.map((_, index) => earlier[index + 1] ?? newest);
+/**
+ * Adds a batch, and drops one if there are too many. The batches of the current leader do not displace the last five of
+ * former leaders: a producer sends new batches to the new leader while it still waits for a former one, and later retries
+ * those. Kafka has forgotten them by then, and the producer is stuck until `delivery.timeout.ms` (KAFKA-9199).
+ */
+function withNewest(
+  earlier: readonly ProducerBatch[],
+  newest: ProducerBatch,
+  leadership: { readonly firstOffset: Offset },
+): readonly ProducerBatch[] {
+  const fifthLast = earlier.length - PRODUCER_BATCHES_MAX;
+  const isOfThisLeader = fifthLast >= 0 && (earlier[fifthLast]?.lastOffset ?? NO_OFFSET) >= leadership.firstOffset;
+  if (!isOfThisLeader && fifthLast < PRODUCER_BATCHES_MAX) return [...earlier, newest];
+  const dropped = isOfThisLeader ? fifthLast : 0;
+  // The result outlives the request, so it has no spare capacity.
+  return earlier.map((batch, index) => (index < dropped ? batch : (earlier[index + 1] ?? newest)));
 }
 
 function of({ baseSequence, lastOffsetDelta, lastOffset, maxTimestamp }: BatchHeader): ProducerBatch {
@@ -300,5 +319,9 @@ function of({ baseSequence, lastOffsetDelta, lastOffset, maxTimestamp }: BatchHe
 
 function findDuplicate(entry: ProducerEntry, header: BatchHeader): ProducerBatch | undefined {
   const last = addSequence(header.baseSequence, header.lastOffsetDelta);
-  return entry.batches.find((batch) => batch.lastSequence === last && firstSequence(batch) === header.baseSequence);
+  const found = entry.batches.findLast(
+    (batch) => batch.lastSequence === last && firstSequence(batch) === header.baseSequence,
+  );
+  if (found === undefined) return undefined;
+  return (entry.batches.at(-1) ?? found).lastOffset - found.lastOffset < WRAP_DISTANCE ? found : undefined;
 }
