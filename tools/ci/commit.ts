@@ -16,6 +16,8 @@ const findCommit = (...args: string[]) => spawnSync('git', args, { encoding: 'ut
  */
 export const commitNumber = () => Number.parseInt(git('rev-parse', 'HEAD^{tree}').slice(0, 7), 16);
 
+export const commitId = () => git('rev-parse', '--short=10', 'HEAD');
+
 /**
  * The files that differ between the working tree and a base commit. The base is `CI_BASE` if that is set, else the
  * point where the branch left origin/main, else (on main itself) the newest commit a day older than HEAD.

@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { RESULTS_FILE } from './full-run.ts';
 
 const FILE = 'docs/internals/long-runs.ndjson';
 /** A finding can quote the output of a command. */
@@ -32,8 +33,8 @@ interface Result {
 export function beginLongRun(root: string, run: LongRun) {
   const git = (...args: string[]) => execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim();
   const commit = git('rev-parse', '--short=10', 'HEAD');
-  // The line of an earlier run does not change what this one tests.
-  const isDirty = git('status', '--porcelain', '--', '.', `:!${FILE}`) !== '';
+  // The lines of earlier runs do not change what this one tests.
+  const isDirty = git('status', '--porcelain', '--', '.', `:!${FILE}`, `:!${RESULTS_FILE}`) !== '';
   const startedAt = new Date();
   return ({ verdict, figures, finding }: Result) => {
     const { command, ...identity } = run;

@@ -1,12 +1,19 @@
 // `.ci/run`: the CI gate and the full run.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
-import { runStages, type Stage } from './run-stages.ts';
+import { parseArgs } from 'node:util';
+import { commitId, commitNumber } from './commit.ts';
+import { openFullRun, RESULTS_FILE } from './full-run.ts';
+import { productHash } from './product-hash.ts';
+import { commandOf, runStages, type Stage } from './run-stages.ts';
 import { fullStages, gateStages, REPORTS } from './stages.ts';
 
 const USAGE = `Usage:
   .ci/run [STAGE...]          the gate (45 to 60 minutes on two cores), or some of its stages
-  .ci/run full [PART...]      every test, or some parts; each part takes about an hour or less
+  .ci/run full [PART...]      every test, or some parts; records the results in ${RESULTS_FILE}
+  .ci/run full --status       print which parts have passed for the product in the checkout; fails unless all have
+  .ci/run full --remaining    run only what has not passed for that product
+  .ci/run full --seed N       use the seeds of an earlier run, which --status has printed
   .ci/run [full] --list       print the commands and conformance cases instead of running them
   .ci/run [full] --parts      print the names of the stages or parts as a JSON array
 
@@ -16,7 +23,7 @@ function list(stages: Stage[]) {
   for (const { name, steps } of stages) {
     console.log(`== ${name}`);
     for (const step of steps) {
-      const command = typeof step.command === 'string' ? step.command : step.command(0);
+      const command = commandOf(step);
       console.log(`$ ${command}`);
       if (!command.startsWith('npm run -s conformance')) continue;
       if (spawnSync('npm', [...command.split(' ').slice(1), '--list'], { stdio: 'inherit' }).status !== 0) return 1;
@@ -25,26 +32,61 @@ function list(stages: Stage[]) {
   return 0;
 }
 
-/** Returns the exit code. */
-function main(args: string[]) {
-  if (args.includes('--help') || args.includes('-h')) return (console.log(USAGE), 0);
-  const isFull = args[0] === 'full';
-  const all = isFull ? fullStages() : gateStages();
-  const names = all.map(({ name }) => name);
-  const wanted = args.slice(isFull ? 1 : 0).filter((arg) => !['--list', '--parts'].includes(arg));
-  const unknown = wanted.find((name) => !names.includes(name));
-  if (unknown !== undefined) {
-    console.error(`ci: unknown argument "${unknown}". The ${isFull ? 'parts' : 'stages'} are: ${names.join(', ')}.`);
-    console.error(USAGE);
-    return 2;
+function exitWithUsageError(message: unknown): never {
+  console.error(`ci: ${message}\n${USAGE}`);
+  process.exit(2);
+}
+
+function readArguments() {
+  const flag = { type: 'boolean' } as const;
+  try {
+    const { values, positionals } = parseArgs({
+      allowPositionals: true,
+      options: {
+        help: { ...flag, short: 'h' },
+        list: flag,
+        parts: flag,
+        status: flag,
+        remaining: flag,
+        seed: { type: 'string' },
+      },
+    });
+    const isFull = positionals[0] === 'full';
+    const ofFullRun = ['status', 'remaining', 'seed'].find((name) => name in values);
+    if (!isFull && ofFullRun !== undefined) throw new Error(`--${ofFullRun} is an option of the full run`);
+    if (!/^\d{1,9}$/.test(values.seed ?? '0')) throw new Error(`--seed must have 1 to 9 digits, but is ${values.seed}`);
+    const seed = values.seed === undefined ? undefined : Number(values.seed);
+    return { ...values, seed, isFull, wanted: positionals.slice(isFull ? 1 : 0) };
+  } catch (error) {
+    exitWithUsageError(error instanceof Error ? error.message : error);
   }
-  const stages = all.filter(({ name }) => wanted.length === 0 || wanted.includes(name));
-  if (args.includes('--parts')) return (console.log(JSON.stringify(names)), 0);
-  if (args.includes('--list')) return list(stages);
+}
+
+/** Returns the exit code. */
+function main() {
+  const { isFull, wanted, seed, ...flags } = readArguments();
+  if (flags.help) return (console.log(USAGE), 0);
+  const fullRun = isFull
+    ? openFullRun({ file: RESULTS_FILE, productHash, commit: commitId(), seed, defaultSeed: commitNumber() })
+    : undefined;
+  const all = fullRun === undefined ? gateStages() : fullStages(fullRun.seed);
+  const names = all.map(({ name }) => name);
+  const unknown = wanted.find((name) => !names.includes(name));
+  if (unknown !== undefined)
+    exitWithUsageError(`unknown argument "${unknown}". The ${isFull ? 'parts' : 'stages'} are: ${names.join(', ')}.`);
+  if (flags.parts) return (console.log(JSON.stringify(names)), 0);
+  const selected = all.filter(({ name }) => wanted.length === 0 || wanted.includes(name));
+  if (flags.status && fullRun !== undefined) {
+    const { lines, isPassed } = fullRun.status(selected);
+    console.log(lines.join('\n'));
+    return isPassed ? 0 : 1;
+  }
+  const stages = (flags.remaining ? fullRun?.remaining(selected) : fullRun?.all(selected)) ?? selected;
+  if (flags.list) return list(stages);
   mkdirSync(REPORTS, { recursive: true });
   return runStages(stages) ? 0 : 1;
 }
 
 // No step may take its result from a cache.
 process.env.NX_SKIP_NX_CACHE = 'true';
-process.exitCode = main(process.argv.slice(2));
+process.exitCode = main();

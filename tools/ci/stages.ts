@@ -1,7 +1,7 @@
 // What the CI gate and the full run consist of (docs/internals/testing.md).
 import { readDurations } from '../conformance/runner/durations.ts';
 import { commitNumber, lastRelease } from './commit.ts';
-import type { Stage, Step } from './run-stages.ts';
+import { commandOf, type Stage, type Step } from './run-stages.ts';
 
 /** Where the steps write their reports. */
 export const REPORTS = 'dist/ci';
@@ -21,8 +21,8 @@ const slowSpecs = {
   command: `npm run -s test:slow -- --json --outputFile=${REPORTS}/jest-slow.json`,
   report: `${REPORTS}/jest-slow.json`,
 };
-const systemPackages = { command: 'bash tools/ci/install-system-packages.sh' };
-const fullRunPackages = { command: `${systemPackages.command} --full` };
+const systemPackages = { command: 'bash tools/ci/install-system-packages.sh', isSetup: true };
+const fullRunPackages = { ...systemPackages, command: `${systemPackages.command} --full` };
 
 function conformance(name: string | number, options: (elapsedSeconds: number) => string): Step {
   const report = `${REPORTS}/conformance-${name}.xml`;
@@ -32,9 +32,16 @@ function conformance(name: string | number, options: (elapsedSeconds: number) =>
   };
 }
 
+/** One of `count` parts of all cases. */
+function conformanceShard(index: number, count: number, seed: number): Step {
+  const selecting = (selection: string) => conformance(index, () => `${selection} --seed ${seed}`);
+  const repeat = (cases: string[]) => commandOf(selecting(cases.map((name) => `--only ${name}`).join(' ')));
+  return { ...selecting(`--shard ${index}/${count}`), repeat };
+}
+
 const endurance = (name: string, options: string): Stage => ({
   name,
-  steps: [systemPackages, { command: `npm run -s endurance -- ${options} --seed ${commitNumber()}` }],
+  steps: [systemPackages, { command: `npm run -s endurance -- ${options}` }],
 });
 
 const quick: Stage = {
@@ -82,7 +89,7 @@ export function gateStages(): Stage[] {
       ],
     },
     { name: 'core-conformance', steps: [systemPackages, conformance('core', () => '--tier core')] },
-    endurance('endurance', '--minutes 2'),
+    endurance('endurance', `--minutes 2 --seed ${commitNumber()}`),
     {
       name: 'other-conformance',
       steps: [conformance('rotation', (elapsed) => `--tier rotation --seconds ${rotationSeconds(elapsed)}`)],
@@ -90,9 +97,11 @@ export function gateStages(): Stage[] {
   ];
 }
 
-/** The parts of the full run. Each one runs alone on a clean clone, in about an hour or less on two cores. */
-export function fullStages(): Stage[] {
-  const first = commitNumber();
+/**
+ * The parts of the full run, with `first` as their first seed. Each one runs alone on a clean clone. `endurance` takes two
+ * hours, and the others about an hour or less on two cores.
+ */
+export function fullStages(first: number): Stage[] {
   const profiles = (seedCounts: Record<string, number>) =>
     Object.entries(seedCounts).map(([profile, seeds]) => sim(`--profile ${profile} --seeds ${seeds} --from ${first}`));
   const { cases } = readDurations();
@@ -132,9 +141,9 @@ export function fullStages(): Stage[] {
         sim(`--profile cluster --seeds ${CLUSTER_SEEDS_PER_PART} --from ${first + part * CLUSTER_SEEDS_PER_PART}`),
       ],
     })),
-    // On two cores, a schedule takes twice as long as planned.
-    endurance('endurance', '--minutes 30'),
-    endurance('endurance-high-throughput', '--minutes 30 --variant high-throughput'),
+    // A schedule takes up to twice as long as planned, so --stop-after sets the length.
+    endurance('endurance', `--minutes 120 --stop-after 120 --seed ${first}`),
+    endurance('endurance-high-throughput', `--minutes 30 --variant high-throughput --seed ${first}`),
     {
       name: 'cpu-cost',
       steps: [systemPackages, { command: `npm run -s bench -- cpu --against ${lastRelease()} --check` }],
@@ -142,7 +151,7 @@ export function fullStages(): Stage[] {
     { name: 'mutation', steps: [{ command: 'npm run -s mutate' }] },
     ...Array.from({ length: shards }, (_, index) => ({
       name: `conformance-${index + 1}`,
-      steps: [fullRunPackages, conformance(index + 1, () => `--shard ${index + 1}/${shards}`)],
+      steps: [fullRunPackages, conformanceShard(index + 1, shards, first)],
     })),
   ];
 }
