@@ -2,7 +2,9 @@ import { InvalidArgumentError } from 'commander';
 
 /** Parses an ISO 8601 date or time as milliseconds since the Unix epoch; undefined for other text, and before 1970. */
 export function isoTime(text: string): number | undefined {
-  const ms = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : NaN;
+  const date = /^\d{4}-\d\d-(\d\d)/.exec(text);
+  // Date.parse takes 31 February for a day in March.
+  const ms = date !== null && new Date(date[0]).getUTCDate() === Number(date[1]) ? Date.parse(text) : NaN;
   return ms >= 0 ? ms : undefined;
 }
 
