@@ -198,6 +198,7 @@ function unexplainedFindings(reports: readonly StorageReport[]): readonly Findin
           problem: `The object store has ${sizeOf((each) => each.unknownBytes)} of partitions that this cluster does not tier, with the ${named('topic id', topicIds)}.`,
           action:
             'Brokers never delete the objects of such partitions. If a topic still has that id, as after a quorum recovery, set its `remote.storage.enable=true` and run `milena topic rebuild-manifest TOPIC`. ' +
+            'If `milena backup status` lists that id as a deleted topic, `milena topic restore` needs them. ' +
             'Otherwise delete `topics/TOPIC-ID/PARTITION/` yourself when you do not need them.',
         },
   ].filter((part) => part !== undefined);
