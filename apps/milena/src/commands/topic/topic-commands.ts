@@ -64,7 +64,8 @@ export async function createTopic(name: string, options: CreateOptions): Promise
       const rows = await topicRows(client, await describe(client, [name]));
       return await printRows(options.output, rows, TOPIC_COLUMNS, rows[0]);
     }
-    throwOnError(`topic ${name}`, topic.errorCode, topic.errorMessage);
+    const hint = 'The topic exists; inspect it with milena topic describe, or pass --if-not-exists';
+    throwOnError(`topic ${name}`, topic.errorCode, exists ? hint : topic.errorMessage);
     const row = {
       name,
       topicId: topic.topicId,

@@ -21,23 +21,21 @@ const AUTHENTICATION_ERRORS: readonly ErrorName[] = [
   'ILLEGAL_SASL_STATE',
 ];
 
-/** The next step to suggest for errors whose message does not make it obvious. */
-const HINTS: Partial<Record<ErrorName, string>> = {
-  UNKNOWN_TOPIC_OR_PARTITION: 'list topics with milena topic list, or create it with milena topic create',
-  TOPIC_ALREADY_EXISTS: 'inspect it with milena topic describe, or pass --if-not-exists',
-  GROUP_ID_NOT_FOUND: 'list groups with milena group list',
-  NON_EMPTY_GROUP: 'stop its members first; milena group describe lists them',
-  NOT_CONTROLLER: 'check with milena quorum describe that a majority of controllers is running',
-  REQUEST_TIMED_OUT: 'check with milena quorum describe that a majority of controllers is running',
-};
+const QUORUM_HINT = 'check with milena quorum describe that a majority of controllers is running';
 
-/** During and after a migration from ZooKeeper, a healthy quorum may reject changes with NOT_CONTROLLER, too. */
-const MIGRATION_REASON = /migration|ZooKeeper/;
-/** An error of the backup names its own next step, and the usual one would be wrong. */
-const BACKUP_REASON = / (backup|recovery point|restore) | was purged/;
+/** The next step to suggest for an error, if its message matches the pattern. The first row that applies is used. */
+const HINTS: readonly (readonly [name: ErrorName, hint: string, message?: RegExp])[] = [
+  ['UNKNOWN_TOPIC_OR_PARTITION', 'list topics with milena topic list, or create it with milena topic create'],
+  ['GROUP_ID_NOT_FOUND', 'list groups with milena group list'],
+  ['NON_EMPTY_GROUP', 'stop its members first; milena group describe lists them'],
+  // During and after a migration from ZooKeeper, a healthy quorum may reject changes too.
+  ['NOT_CONTROLLER', 'milena migrate status shows the next step', /migration|ZooKeeper/],
+  ['NOT_CONTROLLER', QUORUM_HINT],
+  ['REQUEST_TIMED_OUT', QUORUM_HINT, /controller|^The request timed out\.$/],
+];
 
 /**
- * Throws unless `code` is 0, with a message like `topic orders: TOPIC_ALREADY_EXISTS: <broker's or default message>;
+ * Throws unless `code` is 0, with a message like `group shop: GROUP_ID_NOT_FOUND: <broker's or default message>;
  * <hint>`.
  */
 export function throwOnError(subject: string, code: number, message?: string | null): void {
@@ -64,9 +62,7 @@ export function kafkaFailure(subject: string, name: ErrorName, message?: string 
 
 /** Appends the next step for the error `name` to its message, if there is one. */
 export function withHint(name: ErrorName, text: string): string {
-  if (BACKUP_REASON.test(text)) return text;
-  const isSuspended = name === 'NOT_CONTROLLER' && MIGRATION_REASON.test(text);
-  const hint = isSuspended ? 'milena migrate status shows the next step' : HINTS[name];
+  const hint = HINTS.find(([error, , message]) => error === name && (message?.test(text) ?? true))?.[1];
   return hint === undefined ? text : `${text.replace(/\.$/, '')}; ${hint}`;
 }
 

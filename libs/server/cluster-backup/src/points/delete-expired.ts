@@ -82,7 +82,7 @@ export async function purgeDeletedTopic(context: BackupContext, catalog: PointCa
     const message = `The backup may have a deleted topic '${name}' in ${catalog.unreadableCount} recovery point(s) that are corrupt or have another key. Its objects stay until those expire.`;
     return failure('POLICY_VIOLATION', message);
   }
-  if (topicIds.length === 0) return failure('UNKNOWN_TOPIC_OR_PARTITION', `The backup has no deleted topic '${name}'.`);
+  if (topicIds.length === 0) return failure('RESOURCE_NOT_FOUND', `The backup has no deleted topic '${name}'.`);
   let objectCount = 0;
   for (const topicId of topicIds) {
     const marked = await store.put(PURGED_PREFIX + topicId, new Uint8Array(), { signal });

@@ -93,7 +93,7 @@ async function findTopic(pass: RestorePass, catalog: PointCatalog): Promise<Resu
   const known = asOfMs > 0 ? undefined : (catalog.deletedTopics().find((each) => each.name === name) ?? live);
   if (asOfMs === 0 && known === undefined) {
     const message = `The backup has no records of topic '${name}'. \`milena backup status\` lists the deleted topics that it has.`;
-    return failure('UNKNOWN_TOPIC_OR_PARTITION', message);
+    return failure('RESOURCE_NOT_FOUND', message);
   }
   if (known !== undefined && known.lastPoint === undefined) return findWithoutPoint(pass, known);
   const point = await loadPoint(
@@ -104,9 +104,8 @@ async function findTopic(pass: RestorePass, catalog: PointCatalog): Promise<Resu
   const topics = [...(point.value?.metadata.topics.values() ?? [])];
   const topic = topics.find((each) => (known === undefined ? each.name === name : each.id === known.topicId));
   if (point.value === undefined || topic === undefined)
-    return failure('UNKNOWN_TOPIC_OR_PARTITION', `The recovery point has no topic '${name}'.`);
-  if (catalog.purged.has(topic.id))
-    return failure('UNKNOWN_TOPIC_OR_PARTITION', `The deleted topic '${name}' was purged.`);
+    return failure('RESOURCE_NOT_FOUND', `The recovery point has no topic '${name}'.`);
+  if (catalog.purged.has(topic.id)) return failure('RESOURCE_NOT_FOUND', `The deleted topic '${name}' was purged.`);
   return success({ topic, metadata: point.value.metadata, timeMs: pointTimeMs(point.value.name), point: point.value });
 }
 

@@ -172,7 +172,7 @@ describe('the restore of one topic', () => {
   it('is impossible after a purge, which deletes the objects at once and spares a live topic', async () => {
     const cluster = await runningCluster();
     const purge = (name: string) => cluster.time.resolve(cluster.backup().purgeDeletedTopic(name));
-    expect(await purge('table')).toMatchObject({ error: { code: 'UNKNOWN_TOPIC_OR_PARTITION' } });
+    expect(await purge('table')).toMatchObject({ error: { code: 'RESOURCE_NOT_FOUND' } });
     await deleteTopics(cluster);
     for (const name of [TOPIC.name, 'table']) expect(await purge(name)).toMatchObject({ value: { topicCount: 1 } });
     expect(keysOf(cluster, TOPIC.id, TABLE_ID)).toEqual([]);

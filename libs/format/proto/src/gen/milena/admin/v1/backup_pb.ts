@@ -1185,7 +1185,7 @@ export const BackupService: GenService<{
   },
   /**
    * Deletes the records of all deleted topics with a name from the object store at once. This cannot be undone. Fails
-   * with UNKNOWN_TOPIC_OR_PARTITION if the backup has no such topic. Requires the permissions of RestoreCluster, and
+   * with RESOURCE_NOT_FOUND if the backup has no such topic. Requires the permissions of RestoreCluster, and
    * DELETE on the topic.
    *
    * @generated from rpc milena.admin.v1.BackupService.PurgeDeletedTopic

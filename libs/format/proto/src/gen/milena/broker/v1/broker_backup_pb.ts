@@ -1209,7 +1209,7 @@ export const BrokerBackupService: GenService<{
     output: typeof GetRecoveryPointsResponseSchema;
   },
   /**
-   * Deletes the objects of deleted topics at once. Fails with UNKNOWN_TOPIC_OR_PARTITION if the backup has none.
+   * Deletes the objects of deleted topics at once. Fails with RESOURCE_NOT_FOUND if the backup has none.
    *
    * @generated from rpc milena.broker.v1.BrokerBackupService.PurgeDeletedTopic
    */
