@@ -20,8 +20,6 @@ the CPU time of the whole broker process per record. Each row is ${count.toLocal
 ${fewer.toLocaleString('en')} with gzip, 16 KiB batches and 1,000 partitions. Memory is measured at the end of each round; Kafka has the 1 GiB heap of its
 start script.`;
 
-export const highlights = ['zstd, CPU µs per record', 'lz4, CPU µs per record'];
-
 async function microsPerRecord(peer: Peer, topic: string, records: number, set: string[]) {
   const { cpu } = await produceLoad(peer, topic, { count: records, set: [...common, ...set] });
   return (cpu * 1e6) / records;

@@ -18,11 +18,9 @@ const withinMs = 60_000;
 
 export const title = 'A broker hangs';
 
-export const highlights = ['new leaders, s'];
+export const description = `One of three nodes is paused with SIGSTOP: in the first two rows a broker that leads and follows partitions with three replicas, and in the third the active controller. Both systems have their default timeouts, except for Milena's \`broker.fast.fencing.backoff.ms=0\`, because the rounds pause the same broker repeatedly.
 
-export const description = `One of three combined nodes is paused with SIGSTOP. It is not the active controller, and it leads two of six partitions with three replicas. The first row is the time until another broker reports new leaders. The second is the time until a write with \`acks=all\` is acknowledged on a partition that the paused broker follows. For the third row the active controller is paused, until another voter has recorded a new leader of the quorum.
-
-Both sides have their default timeouts. Kafka also fails over sooner with a lower \`broker.session.timeout.ms\`, at the risk of losing records written with \`acks=1\`. Milena has \`broker.fast.fencing.backoff.ms=0\`, because the rounds pause the same broker several times a minute. Milena is no faster than Kafka if the paused broker receives writes with \`acks=1\` or is in an ISR that cannot spare it. Clients notice a new leader only after their own timeouts: see [hung brokers](../operate/hung-brokers.md).`;
+Milena is no faster than Kafka if the paused broker receives writes with \`acks=1\` or is in an ISR that cannot spare it. Clients notice a new leader only after their own timeouts: see [hung brokers](../operate/hung-brokers.md).`;
 
 /** The leader of the quorum that a node has persisted, or -1. Both sides write this file in the same format. */
 function quorumLeader(logDir: string) {

@@ -38,8 +38,6 @@ Kafka warms up for more than a minute, and Milena for half a minute. A round mea
 const rowName = (lingerMs: number, rate: number, what: string) => `linger.ms=${lingerMs} at ${rate} records/s: ${what}`;
 const acknowledgedRate = 'acknowledged, 1/s';
 
-export const highlights = [rowName(5, 1_000, 'p50, ms'), rowName(5, 1_000, 'p99, ms')];
-
 const producePaced = (peer: Peer, topic: string, { lingerMs, rate, seconds }: Point & { seconds: number }) =>
   produceLoad(peer, topic, { count: rate * seconds, set: [...likeJava, `linger.ms=${lingerMs}`, `rate=${rate}`] });
 
@@ -76,19 +74,6 @@ function sustained(figures: Figures, { lingerMs, rate }: Point, percentile: stri
   const byPeer = Object.entries(figures[rowName(lingerMs, rate, `${percentile}, ms`)]!);
   return Object.fromEntries(byPeer.filter(([peer]) => median(acknowledged[peer]!) >= sustainedShare * rate));
 }
-
-/** The percentiles without the values of clusters that did not sustain the rate. */
-export const comparable = (figures: Figures) =>
-  Object.fromEntries(
-    curves.flatMap(({ lingerMs, rates }) =>
-      rates.flatMap((rate) =>
-        ['p50', 'p99'].map((percentile) => [
-          rowName(lingerMs, rate, `${percentile}, ms`),
-          sustained(figures, { lingerMs, rate }, percentile),
-        ]),
-      ),
-    ),
-  );
 
 export function render(figures: Figures) {
   const panels = curves.map(({ lingerMs, rates }) => ({

@@ -7,12 +7,10 @@ import type { Context } from './workloads.ts';
 
 export const title = 'Throughput of one node';
 
-export const description = `One producer writes 500,000 uncompressed records to six partitions with \`acks=1\` and \`linger.ms=5\`, and one consumer reads them from the page cache. The client uses more CPU than the broker, so it limits the MB/s of both.
+export const description = `One librdkafka producer writes 500,000 uncompressed records to six partitions with \`acks=1\` and \`linger.ms=5\`, and one consumer reads them from the page cache. The client uses more CPU than the broker, so it limits the MB/s of both.
 
 - The rows of requests turn batching off, and send many requests on one connection without waiting. Kafka processes one request of a connection at a time, and Milena [pipelines them](../internals/decisions/0036-overlapping-produce-requests.md). Do not expect these differences from producers that batch, or from many producers.
 - The rows with 2,000 connections repeat the load while that many other connections are open, 200 of them slow consumers. A slowdown is the time with these connections divided by the time without them.`;
-
-export const highlights = ['produce 1 KiB, one replica, MB/s', 'consume from page cache, MB/s'];
 
 export function measure({ starts, rounds, warmUp, figures }: Context) {
   const timed = starts.map((start) => timingStart(start, figures));

@@ -30,8 +30,6 @@ export const description = `One node. A producer sends ${measured.rate} records 
 Kafka warms up for ${warmUpSeconds[kafka]} seconds and Milena for ${warmUpSeconds[milena]}, and the first round is discarded. Milena verifies the CRC of every batch that it reads from disk; Kafka does not. In Kafka the result depends on whether the two connections share one of the three network threads, which can differ from round to round.`;
 
 const besideConsumer = 'produce beside the consumer';
-export const highlights = [`${besideConsumer}, p99 ms`];
-
 export const unsupported = slowDiskUnsupported;
 
 const producePaced = (peer: Peer, { rate, seconds }: typeof measured) =>

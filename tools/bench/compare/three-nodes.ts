@@ -5,19 +5,12 @@ import { settings, withPeers } from './peers.ts';
 import { note, runRounds } from './rounds.ts';
 import type { Context } from './workloads.ts';
 
-/** Rounds that are not measured, so that the JVM reaches full speed. */
 /** Time for a cluster to finish its one-time work after startup. */
 const settlesMs = 20_000;
 
 export const title = 'Throughput and idle cost of three nodes';
 
 export const description = `One producer writes 250,000 uncompressed records to six partitions with three replicas, \`acks=all\` and \`linger.ms=5\`. CPU and memory are sums over the three nodes. The idle rows begin 20 seconds after startup, when Kafka's JIT compiler may still be at work.`;
-
-export const highlights = [
-  'produce 1 KiB, three replicas, acks=all, MB/s',
-  'produce 1 KiB, three replicas, acks=all, CPU s/GB',
-  '3 nodes after producing: memory, MiB',
-];
 
 export function measure({ starts, rounds, warmUp, figures }: Context) {
   const timed = starts.map((start) => timingStart(start, figures));

@@ -39,13 +39,9 @@ export interface Workload {
   title: string;
   /** The method and its limits, in Markdown, without measured values. */
   description: string;
-  /** Names of the rows for the page's summary: typical loads, not the best results. */
-  highlights?: string[];
   measure: (context: Context) => Promise<unknown>;
   /** Returns why this machine cannot run the workload. */
   unsupported?: () => string | undefined;
-  /** Selects the figures that the summary may use. Default: all. */
-  comparable?: (figures: Figures) => Figures;
   /** Replaces the default table. `images` holds the contents of files in docs/images, by name. */
   render?: (figures: Figures) => { text: string; images: Record<string, string> };
 }
