@@ -22,7 +22,7 @@ export type StallMeter = ReturnType<typeof createStallMeter>;
 /** The most CPU time for which one request may hold an event loop. */
 export const stallLimitMs = 100;
 
-/** CPU time of the workload in `slowdown` on the machine that docs/reference/request-costs.md was measured on. */
+/** CPU time of the workload in `slowdown` on the machine for which the allowed stalls were set. */
 const referenceMs = 40;
 
 /** How many times slower this machine is than the reference; at least 1. The limits grow by that factor. */
@@ -88,7 +88,7 @@ export function createStallMeter() {
   };
 }
 
-/** Formats measurements as the Markdown table of docs/reference/request-costs.md. */
+/** Formats measurements as a Markdown table. */
 export function stallTable(rows: { api: string; request: string; stallMs: number; role: string }[]) {
   return [
     '| API | Most expensive request | Longest stall |',

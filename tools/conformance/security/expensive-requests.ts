@@ -29,7 +29,7 @@ export const needs = [];
 export const tier = 'full';
 export const timeoutMs = 600_000;
 
-/** CPU time of the work in `slowdown` on the machine that docs/reference/request-costs.md was measured on. */
+/** CPU time of the work in `slowdown` on the machine for which the allowed stalls were set. */
 const REFERENCE_MS = 10;
 /** Garbage collection and compilation add to some tries only, so the best one counts. */
 const TRIES = 6;
