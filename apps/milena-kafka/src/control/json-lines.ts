@@ -50,7 +50,11 @@ function withBytes(this: Readonly<Record<string, unknown>>, key: string, value: 
 }
 
 function toBytes(_key: string, value: { readonly $bytes?: unknown } | null): unknown {
-  return typeof value?.$bytes === 'string' ? Buffer.from(value.$bytes, 'base64') : value;
+  if (typeof value?.$bytes !== 'string') return value;
+  // Buffer.from skips the characters that it does not know, and stops at the first padding.
+  const bytes = Buffer.from(value.$bytes, 'base64');
+  if (bytes.length !== Buffer.byteLength(value.$bytes, 'base64')) throw new Error('$bytes must be base64');
+  return bytes;
 }
 
 /** Sends a message as one line of JSON, with binary values encoded as base64. */
@@ -60,7 +64,7 @@ export function sendLine(output: Writable, message: Greeting | Call | Reply): vo
   output.write(`${line}\n`);
 }
 
-/** Parses a line that was written as by `sendLine`. Throws if it is not JSON. */
+/** Parses a line that was written as by `sendLine`. Throws if it is not JSON, or has invalid base64. */
 export const parseLine = (line: string): unknown => JSON.parse(line, toBytes);
 
 /** Calls `take` for each complete line. Only a line feed ends a line, unlike in readline. */

@@ -47,8 +47,6 @@ interface ClusterParts {
 const timeout = withDefault(duration, DEFAULT_TIMEOUT);
 const offsetOrNull = withDefault(count, 0);
 const offsetsByPartition = withDefault(listOf(offsetOrNull), []);
-const SCOPE = { clientId: optional(text), topic: optional(text), group: optional(text), broker: optional(count) };
-const REQUESTS = { api: text, ...SCOPE, times: optional(count) };
 
 /** Starts a cluster. Resolves when its topics accept writes and its group coordinators are ready. */
 export async function startCluster(options: KafkaOptions): Promise<ServedCluster> {
@@ -149,6 +147,9 @@ function faultCommands(cluster: Cluster, faults: InjectedFaults) {
   const { requestFaults, activity } = cluster;
   const disturb = (effect: RequestEffect, { api, ...scope }: RequestScope & { readonly api: string }): number =>
     faults.register(requestFaults.add(api, effect, scope));
+  const brokerId = (given: number, name: string): number => cluster.broker(count(given, name)).id;
+  const SCOPE = { clientId: optional(text), topic: optional(text), group: optional(text), broker: optional(brokerId) };
+  const REQUESTS = { api: text, ...SCOPE, times: optional(count) };
   const oneBroker = { broker: withDefault(count, cluster.addresses.firstBrokerId) };
   return {
     'faults.error': command({ ...REQUESTS, error: text }, ({ error, ...requests }) => disturb({ error }, requests)),

@@ -52,6 +52,9 @@ const mistakes = [
   [request('read', { topic: 'orders', from: [-1] }), 7, /from\[0\] must be an integer/],
   [request('read', { topic: 'orders', raw: 'yes' }), 7, /raw must be true or false/],
   [request('clock.advance', { by: -1 }), 7, /invalid duration -1 for by/],
+  [request('produce', { topic: 'orders', messages: [{ value: { $bytes: 'a!b?' } }] }), null, /\$bytes must be base64/],
+  [request('faults.dropResponse', { api: 'Produce', broker: 9 }), 7, /broker 9 does not exist/],
+  [request('faults.closeConnections', { broker: 9 }), 7, /broker 9 does not exist/],
 ];
 for (const [line, id, expected] of mistakes)
   test(`rejects ${line}`, async () => {
