@@ -49,6 +49,8 @@ const RETAIN_UNCHANGED: FilteredBatch = { kind: 'whole' };
  * the last batch of a segment, so that an offset gap between two segments still indicates data loss.
  */
 export class BatchFilter {
+  /** The number of batches so far that are not retained unchanged. */
+  changedBatchCount = 0;
   #epoch = -1;
   #lastOverdueOffset: Offset | undefined;
   #purgeOffset = ZERO_OFFSET;
@@ -77,6 +79,12 @@ export class BatchFilter {
 
   /** Decides what to retain of one batch. Throws MalformedInput if its records are corrupt. */
   filter(header: BatchHeader, records: Buffer, isLastOfSegment: boolean): FilteredBatch {
+    const filtered = this.#decide(header, records, isLastOfSegment);
+    if (filtered.kind !== 'whole') this.changedBatchCount += 1;
+    return filtered;
+  }
+
+  #decide(header: BatchHeader, records: Buffer, isLastOfSegment: boolean): FilteredBatch {
     const isFirstOfEpoch = header.partitionLeaderEpoch > this.#epoch;
     if (isFirstOfEpoch) this.#epoch = header.partitionLeaderEpoch;
     const filtered = header.isControl ? this.#marker(header, records) : this.#data(header, records);

@@ -189,4 +189,22 @@ describe('tombstones', () => {
     expect(await deletions(60 * MINUTE + 999)).toBe(1);
     expect(await deletions(60 * MINUTE + 1000)).toBe(0);
   });
+
+  // The delete horizon adds three bytes to each retained record, which for one of these counts is what the deleted one had.
+  it.each([0, 1, 2, 3, 4])(
+    'delete their key even if the segment keeps its size, with %i other keys',
+    async (others) => {
+      const log = open();
+      const writer = new TableWriter();
+      const day = 24 * 60 * MINUTE;
+      const otherRows = Array.from({ length: others }, (_, index) => [`${index}`, '1'] as const);
+      await writer.append(log, { rows: [['a', '1'], ['a', null], ...otherRows] });
+      for (const days of [0, 1, 2, 3]) {
+        log.roll();
+        await compact(log, { now: later(days * day), deleteRetentionMs: day });
+        await writer.append(log, { rows: [['z', '1']] });
+      }
+      expect((await recordsOf(log)).filter(({ key }) => String(key) === 'a')).toEqual([]);
+    },
+  );
 });

@@ -38,7 +38,10 @@ export async function compactLog(
     const from = maxOffset(log.firstDirtyOffset, log.logStartOffset);
     const upTo = stableOffsetUpTo(log, minOffset(request.upTo, log.segments.active.baseOffset));
     if (upTo <= from) return outcome(true);
-    const aborted = new AbortedRecords(await run.read(log.segments.from(from), () => findAborted(log, from, upTo)));
+    // The clean segments lose their index entries too, and a repair from another replica may have left aborted records there.
+    const aborted = new AbortedRecords(
+      await run.read(log.segments.all, () => findAborted(log, log.logStartOffset, upTo)),
+    );
     const latest = await findLatestOffsets(run, aborted, { from, upTo });
     progress.offsetMapUtilization = latest.map.utilization;
     filter = new BatchFilter({
@@ -49,11 +52,12 @@ export async function compactLog(
     });
     for (const group of groupsBelow(log, latest.end)) {
       const bytesBefore = sizeOf(group);
+      const changedBefore = filter.changedBatchCount;
       const cleaned = await cleanSegments(run, group, filter);
       progress.bytesBefore += bytesBefore;
       progress.bytesAfter += cleaned.size;
-      // Compaction removed nothing, so the original files can stay.
-      if (group.length === 1 && cleaned.size === bytesBefore) await cleaned.abandon();
+      // The size would not show that nothing has changed, because a delete horizon can add as many bytes as were removed.
+      if (group.length === 1 && filter.changedBatchCount === changedBefore) await cleaned.abandon();
       else {
         try {
           // The log may have changed between the last check of `cleanSegments` and this continuation.

@@ -142,3 +142,14 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8])(
     checkTable();
   },
 );
+
+it('compaction removes aborted records that a repair has put back below the first dirty offset', async () => {
+  const disk = createMemoryDisk();
+  const written = open(disk, { config: SEGMENTS });
+  write(written, 7, 'aborted');
+  end(written, 7, 'abort');
+  update(written, 'd');
+  const log = open(disk, { config: SEGMENTS, firstDirtyOffset: at(2) });
+  await compact(log);
+  expect([...committedTable(log).keys()]).toEqual(['d']);
+});
