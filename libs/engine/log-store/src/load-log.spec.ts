@@ -542,6 +542,15 @@ describe('truncation', () => {
     expect([recovered.logEndOffset, [...recovered.producers()]]).toEqual([20, []]);
   });
 
+  it.each([0, 20, 40])('of the entire log keeps its start if it fails to remove the segment at %i', async (base) => {
+    const disk = await written();
+    const log = open(disk, STOPPED);
+    disk.fail({ operation: 'rename', code: 'EIO', pathIncludes: name(base), times: 1 });
+    expect(() => log.truncateFullyAndStartAt(at(0))).toThrow('EIO');
+    disk.crash('keep');
+    expect(open(disk)).toMatchObject({ logStartOffset: 0, logEndOffset: base + 20 });
+  });
+
   it('below the first segment restarts the log at that offset', () => {
     const log = open(undefined, { logStartOffset: at(10) });
     fill(log, 1);

@@ -85,15 +85,14 @@ function startOver(log: LogState, startOffset: Offset, logStartOffset: Offset): 
   // A crash must not leave a tiered log with its old start, which would pass the skipped offsets off as remote.
   setLogStartOffset(log, maxOffset(log.logStartOffset, logStartOffset));
   const before = log.segments.takeAll();
-  const isNamesake = ({ baseOffset }: LogSegment): boolean => baseOffset === startOffset;
-  removeSegments(log, before.filter(isNamesake));
+  // A segment with the name of the new one must go first, and the later ones before it: without it, they would look like
+  // a complete log with a later start.
+  const namesake = before.findIndex(({ baseOffset }) => baseOffset === startOffset);
+  const keptCount = namesake < 0 ? before.length : namesake;
+  removeSegments(log, before.slice(keptCount).toReversed());
   addSegment(log, startOffset);
-  // Remove the old segments last, so that a crash leaves the old log or the new one. No segment at all would look like
-  // data loss.
-  removeSegments(
-    log,
-    before.filter((segment) => !isNamesake(segment)),
-  );
+  // Remove the other segments last, because no segment at all would look like data loss after a crash.
+  removeSegments(log, before.slice(0, keptCount));
   log.snapshots.removeWhere(() => true);
   log.producers.restore([]);
   log.epochs.clear();
