@@ -18,6 +18,8 @@ export interface GroupContext {
   topics(): TopicsView;
   readonly deadlines: Deadlines;
   readonly outbox: Outbox;
+  /** The deleted topics whose offsets are still being deleted, each with the groups that have committed to a successor. */
+  readonly deletedTopics: Map<string, Set<string>>;
   readonly logger: Logger;
   /** Returns the time of the event being processed. */
   now(): Moment;

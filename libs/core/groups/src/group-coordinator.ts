@@ -89,7 +89,6 @@ export class GroupCoordinator {
   readonly #streamsGroups: StreamsGroups;
   readonly #deadlines = new Deadlines();
   readonly #outbox: Outbox;
-  readonly #deletedTopics = new Set<string>();
   readonly #expiry = new Deadline(() => this.#expire());
   readonly #topicCleanup = new Deadline(() => this.#cleanUpDeletedTopics());
   #now: Moment = { monotonicMs: 0, wallMs: 0 };
@@ -97,7 +96,13 @@ export class GroupCoordinator {
   constructor(options: GroupCoordinatorOptions) {
     const { outputs, ...given } = options;
     this.#outbox = new Outbox(outputs, (now, run) => this.#step(now, run));
-    this.#context = { ...given, now: () => this.#now, deadlines: this.#deadlines, outbox: this.#outbox };
+    this.#context = {
+      ...given,
+      now: () => this.#now,
+      deadlines: this.#deadlines,
+      outbox: this.#outbox,
+      deletedTopics: new Map(),
+    };
     this.#groups = new Groups(this.#context);
     this.#consumerGroups = new ConsumerGroups(this.#context, this.#groups);
     this.#classicRequests = new ClassicRequests(this.#context, this.#consumerGroups);
@@ -301,7 +306,8 @@ export class GroupCoordinator {
   /** Deletes the committed offsets of deleted topics. */
   topicsDeleted(topics: Iterable<string>, now: Moment): void {
     this.#step(now, () => {
-      for (const topic of topics) if (this.#deletedTopics.size < DELETED_TOPICS_MAX) this.#deletedTopics.add(topic);
+      const { deletedTopics } = this.#context;
+      for (const topic of topics) if (deletedTopics.size < DELETED_TOPICS_MAX) deletedTopics.set(topic, new Set());
       this.#cleanUpDeletedTopics();
     });
   }
@@ -350,10 +356,10 @@ export class GroupCoordinator {
   }
 
   #cleanUpDeletedTopics(): void {
-    if (deleteOffsetsOfTopics(this.#context, this.#deletedTopics)) {
+    if (deleteOffsetsOfTopics(this.#context)) {
       this.#deadlines.set(this.#topicCleanup, this.#now.monotonicMs + NEXT_PASS_MS);
     } else {
-      this.#deletedTopics.clear();
+      this.#context.deletedTopics.clear();
     }
   }
 

@@ -72,16 +72,36 @@ function expireConsumerOffsets(context: GroupContext, groupId: string, persisted
 }
 
 /** Deletes the committed and pending offsets of deleted topics. True when more remains. */
-export function deleteOffsetsOfTopics(context: GroupContext, topics: ReadonlySet<string>): boolean {
+export function deleteOffsetsOfTopics(context: GroupContext): boolean {
   let budget = PASS_RECORDS_MAX;
   for (const [groupId, persisted] of context.image().entries()) {
     if (budget <= 0) return true;
-    const tombstones = offsetTombstones(groupId, persisted, (topic) => topics.has(topic));
-    budget -= tombstones.length;
-    writeTombstones(context, 'offsets of deleted topics', tombstones);
-    if (tombstones.length > 0) context.outbox.count('offset deletion', tombstones.length);
+    budget -= deleteOffsetsOfGroup(context, groupId, persisted);
   }
   return false;
+}
+
+/**
+ * Call it before a group commits offsets of `topics`. If one has the name of a deleted topic, this deletes the group's
+ * old offsets now, and keeps later passes from deleting the new ones.
+ */
+export function forgetPredecessors(context: GroupContext, groupId: string, topics: Iterable<string>): void {
+  if (context.deletedTopics.size === 0) return;
+  const persisted = context.image().group(groupId);
+  if (persisted !== undefined) deleteOffsetsOfGroup(context, groupId, persisted);
+  for (const topic of topics) context.deletedTopics.get(topic)?.add(groupId);
+}
+
+/** Returns the number of tombstones. */
+function deleteOffsetsOfGroup(context: GroupContext, groupId: string, persisted: GroupImage): number {
+  const tombstones = offsetTombstones(
+    groupId,
+    persisted,
+    (topic) => context.deletedTopics.get(topic)?.has(groupId) === false,
+  );
+  writeTombstones(context, 'offsets of deleted topics', tombstones);
+  if (tombstones.length > 0) context.outbox.count('offset deletion', tombstones.length);
+  return tombstones.length;
 }
 
 /** Tombstones for the expired offsets of a group, and the number of committed offsets that remain. */
