@@ -92,7 +92,6 @@ format_storage() {
     [ ! -e "$etc/formatted" ] ||
       fail "not formatted any more:$empty. Mount the disk. If it is lost, mount a new one and pass --replace-disk.
 If the whole cluster is lost, and $here is from a cluster with a new id, delete $prefix/etc/milena/*/formatted instead"
-    # A controller that lost its disk and returned as the same voter could vote twice, or lose committed metadata.
     [ -z "$INITIAL_CONTROLLERS" ] || [ "$mode" = --new-cluster ] ||
       fail "this is an initial controller: pass --new-cluster if the cluster has never run, otherwise --replace-disk" 2
   fi
@@ -100,7 +99,8 @@ If the whole cluster is lost, and $here is from a cluster with a new id, delete 
     --cluster-id="$CLUSTER_ID" --ignore-formatted
   joins=
   if [ -n "$INITIAL_CONTROLLERS" ] && [ "$mode" = --new-cluster ]; then
-    set -- "$@" --initial-controllers "$INITIAL_CONTROLLERS" --add-scram "$ADMIN_CREDENTIAL"
+    # A reinstalled host looks like a new one, so only the other controllers can tell whether this voter has run before.
+    set -- "$@" --initial-controllers "$INITIAL_CONTROLLERS" --verify-new-quorum --add-scram "$ADMIN_CREDENTIAL"
   elif [ "$service" = controller-quorum ]; then
     set -- "$@" --no-initial-controllers
     joins=$empty

@@ -87,6 +87,15 @@ describe('the install.sh of milena cluster init', () => {
     expect(existsSync(disk('controller'))).toBe(false);
   });
 
+  it('gives one of several initial controllers no vote yet, because its host may have been reinstalled', async () => {
+    const file = join(prefix, 'cluster.yaml');
+    writeFileSync(file, `${CLUSTER_FILE}  - { name: second, roles: [controller] }\n`);
+    expect(await run('milena', 'cluster', 'init', file)).toMatchObject({ code: 0 });
+    const args = [join(prefix, 'cluster/hosts/first/install.sh'), '--prefix', prefix, '--new-cluster', ...archives];
+    expect(spawnSync('sh', args, { cwd: dir, encoding: 'utf8' })).toMatchObject({ status: 0, stderr: '' });
+    expect(existsSync(`${disk('controller')}/__cluster_metadata-0/pending-repair`)).toBe(true);
+  });
+
   it('formats a later controller to join the quorum, even with --new-cluster, and guards the disk of a broker', () => {
     const { status, stdout } = install('later', '--new-cluster');
     expect({ status, isInitialVoter: isInitialVoter() }).toEqual({ status: 0, isInitialVoter: false });

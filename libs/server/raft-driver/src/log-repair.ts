@@ -1,4 +1,4 @@
-import { randomUuid } from '@milena/model';
+import { endpointText, randomUuid, type Endpoint } from '@milena/model';
 import { noMeter } from '@milena/platform';
 import type { FetchResponse } from '@milena/raft';
 import type { OpenedMetadataLog } from './log/open-metadata-log';
@@ -25,19 +25,31 @@ export interface LogRepairOptions {
  * node neither votes nor starts elections, and its fetches acknowledge nothing. Once it has caught up with a leader,
  * which voters with intact logs elected, it has everything it may ever have acknowledged and can rejoin under its own
  * identity.
+ *
+ * An initial voter that was formatted with `verifiesNewQuorum` starts in the same way, because it may replace a lost
+ * disk. It also joins once every other initial voter has responded in epoch 0, which proves that no election has begun
+ * (decision 105).
  */
 export class LogRepair {
   /** The pump that fetches the records. The caller starts it. */
   readonly pump: RaftPump;
+  /** Whether this node has neither records nor an epoch, as after formatting. */
+  readonly isNew: boolean;
+  /** The addresses of the other initial voters that have not responded in epoch 0. */
+  readonly #unconfirmed: Set<string>;
   #isEnding = false;
   #ended: Promise<void> = Promise.resolve();
 
   constructor(private readonly options: LogRepairOptions) {
+    const { restored, bootstrap, driver } = options.pump;
+    this.isNew = restored.leaderEpoch === 0 && options.lost.logEnd === 0;
+    const others = bootstrap.voters.voters.filter(({ key }) => key.id !== driver.nodeId);
+    this.#unconfirmed = new Set(others.map(({ endpoint }) => endpointText(endpoint)));
     this.pump = createRaftPump({
       ...options.pump,
-      driver: withoutVote(options.pump.driver),
+      driver: withoutVote(driver),
       mark: undefined,
-      onFetched: (response) => this.#fetched(response),
+      onFetched: (response, from) => this.#fetched(response, from),
     });
   }
 
@@ -51,10 +63,16 @@ export class LogRepair {
     return this.#ended;
   }
 
-  #fetched(response: FetchResponse): void {
-    if (this.#isEnding || !isCaughtUp(response)) return;
+  #fetched(response: FetchResponse, from: Endpoint): void {
+    if (this.#isEnding || !(isCaughtUp(response) || this.#provesNewQuorum(response, from))) return;
     this.#isEnding = true;
     this.#ended = this.#end().catch((error: unknown) => this.options.pump.onFatal(error));
+  }
+
+  /** Counts a response in epoch 0. Returns whether it came from the last of the other initial voters. */
+  #provesNewQuorum({ error, epoch }: FetchResponse, from: Endpoint): boolean {
+    if (!this.isNew || error !== 'NOT_LEADER_OR_FOLLOWER' || epoch !== 0) return false;
+    return this.#unconfirmed.delete(endpointText(from)) && this.#unconfirmed.size === 0;
   }
 
   async #end(): Promise<void> {

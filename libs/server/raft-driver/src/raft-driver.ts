@@ -256,21 +256,27 @@ class Driver implements RaftDriver {
   #fetchAgain(lost: LostRecords, parts: RaftParts): void {
     const { logger } = this.#options.platform;
     const { dir, log } = parts;
-    logger.error('committed records are missing from the metadata log; not voting until they are fetched again', {
-      directory: dir,
-      ...lost,
-    });
-    this.#repair = new LogRepair({
+    const repair: LogRepair = new LogRepair({
       pump: this.#pumpOptions(parts),
       dir,
       lost,
       onRepaired: () => {
         if (this.#phase !== 'running') return;
-        logger.info('repaired the metadata log; rejoining the quorum', { logEndOffset: log.logEndOffset });
+        const event = repair.isNew ? 'joining the quorum' : 'repaired the metadata log; rejoining the quorum';
+        logger.info(event, { logEndOffset: log.logEndOffset });
         this.#joinQuorum(parts);
       },
     });
-    this.#pump = this.#repair.pump;
+    if (repair.isNew) {
+      logger.info('not voting until all initial controllers have started, or this one has caught up with a leader');
+    } else {
+      logger.error('committed records are missing from the metadata log; not voting until they are fetched again', {
+        directory: dir,
+        ...lost,
+      });
+    }
+    this.#repair = repair;
+    this.#pump = repair.pump;
     this.#pump.start();
   }
 

@@ -1,4 +1,5 @@
 import type { PartitionLog } from '@milena/log-store';
+import type { Endpoint } from '@milena/model';
 import type { DiskQueue } from '@milena/platform';
 import type { BootstrapVoters, FetchResponse, QuorumState } from '@milena/raft';
 import type { CommittedMark } from './log/committed-mark';
@@ -23,7 +24,7 @@ export interface RaftPumpOptions {
   readonly service: RaftService | undefined;
   /** Makes the quorum state durable, in the file format for `kraftVersion`. */
   persist(state: QuorumState, kraftVersion: number): Promise<void>;
-  /** Called for each successful Fetch response, after the state machine has handled it. */
-  onFetched(response: FetchResponse): void;
+  /** Called for each Fetch response, after the state machine has handled it. */
+  onFetched(response: FetchResponse, from: Endpoint): void;
   onFatal(error: unknown): void;
 }

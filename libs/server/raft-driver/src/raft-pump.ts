@@ -344,7 +344,7 @@ class Pump implements RaftPump {
           if (this.isAheadOfRecovery && !wasAhead) this.#logAheadOfRecovery();
           if (log.logEndOffset < endBefore) this.#delivery.truncated(log.logEndOffset);
           this.#metrics.fetched(Math.max(0, log.logEndOffset - endBefore));
-          if (response.type === 'fetch' && response.error === 'NONE') this.#options.onFetched(response);
+          if (response.type === 'fetch') this.#options.onFetched(response, request.endpoint);
         },
         onFailure: (request, reason) => {
           this.#tracing?.election.failed(request, reason);

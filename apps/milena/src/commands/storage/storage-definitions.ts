@@ -24,6 +24,10 @@ export function addStorage(program: MilenaCommand, { environment }: ProgramConte
     )
     .option('--initial-controllers <voters>', 'Voters of a new quorum, as id@host:port:directoryId,...')
     .option('--no-initial-controllers', 'Format a controller that will join an existing quorum')
+    .option(
+      '--verify-new-quorum',
+      'Vote only after all initial controllers have confirmed that the quorum is new, or after catching up with its leader',
+    )
     .option('--feature <name=level>', 'Initial feature level of a new cluster; repeatable', repeated, [])
     .option(
       '--add-scram <credential>',

@@ -26,6 +26,7 @@ export interface FormatOptions {
   readonly standalone?: true;
   /** False for --no-initial-controllers. */
   readonly initialControllers?: string | false;
+  readonly verifyNewQuorum?: true;
   /** Initial feature levels, as `name=level`. */
   readonly feature: readonly string[];
   readonly addScram?: readonly string[];
@@ -72,6 +73,9 @@ export async function formatNode(config: NodeConfig, options: FormatOptions): Pr
     );
   }
   const voters = firstVoters(config, options);
+  const verifiesNewQuorum = options.verifyNewQuorum === true;
+  if (verifiesNewQuorum && voters.kind !== 'initial')
+    throw new CommandFailure(2, '--verify-new-quorum requires --initial-controllers');
   const bootstrapRecords = [
     ...bootstrapFeatureRecords(options.feature, options.releaseVersion, config.quorum.voters.length > 0 ? 0 : 1),
     ...(options.addScram ?? []).map(addScramRecord),
@@ -95,6 +99,7 @@ export async function formatNode(config: NodeConfig, options: FormatOptions): Pr
     clusterId: options.clusterId,
     nodeId: config.nodeId,
     voters,
+    verifiesNewQuorum,
     bootstrapRecords,
     ignoreFormatted: options.ignoreFormatted === true,
   }).catch((cause: unknown) => {

@@ -2,6 +2,7 @@ import { dirname } from 'node:path';
 import { METADATA_PARTITION, randomUuid, topicPartitionName, type Uuid } from '@milena/model';
 import type { Platform } from '@milena/platform';
 import type { VoterEndpoint } from '@milena/record-batch';
+import { beginPendingRepair } from '../log/pending-repair';
 import { writeBootstrapCheckpoint, type BootstrapCheckpoint } from './bootstrap-checkpoint';
 import {
   checkMetaProperties,
@@ -46,6 +47,8 @@ export interface FormatStorageOptions {
   readonly bootstrapRecords?: readonly Buffer[];
   /** Skips log directories that already have this node's meta.properties, instead of failing. */
   readonly ignoreFormatted?: boolean;
+  /** Keeps an initial voter from voting until `LogRepair` has ruled out that it lacks what an earlier disk had. */
+  readonly verifiesNewQuorum?: boolean;
 }
 
 /** The result of formatting one log directory. */
@@ -110,6 +113,7 @@ async function writeCheckpoint(options: FormatStorageOptions, directoryId: Uuid)
   const dir = metadataDir(metadataLogDir);
   platform.disk.makeDirectory(dir);
   await writeBootstrapCheckpoint(platform.disk, dir, checkpoint, platform.clock.wallMs());
+  if (options.verifiesNewQuorum === true && checkpoint.voters.length > 1) await beginPendingRepair(platform.disk, dir);
   await platform.disk.fsyncDirectory(metadataLogDir);
 }
 

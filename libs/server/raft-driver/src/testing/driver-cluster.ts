@@ -123,6 +123,7 @@ export interface DriverClusterOptions {
   readonly voters: readonly number[];
   /** Whether the voters are static: configured, and formatted without a voter set (kraft.version 0). */
   readonly areStatic?: boolean;
+  readonly verifiesNewQuorum?: boolean;
   readonly persistsCommittedOffset?: boolean;
   readonly voterAccess?: VoterAccess;
   readonly seed?: number;
@@ -178,16 +179,21 @@ export class DriverCluster {
 
   /** Formats the voters on empty disks, always with the same cluster id and directory ids, and starts them. */
   async found(): Promise<void> {
+    for (const nodeId of this.options.voters) await this.formatInitialVoter(nodeId);
+    for (const nodeId of this.options.voters) await this.run(nodeId, 'voter');
+  }
+
+  /** Replaces a node's disk with an empty one that is formatted as `found` does. */
+  async formatInitialVoter(nodeId: number): Promise<void> {
     const { options } = this;
     const random = this.#random.fork('directories');
-    for (const nodeId of options.voters) this.disks.delete(nodeId);
+    this.disks.delete(nodeId);
     const voters = options.voters.map((voterId) => ({
       voterId,
       directoryId: randomUuid((count) => random.bytes(count)),
       endpoints: [{ name: 'CONTROLLER', ...endpointOf(voterId) }],
     }));
-    for (const nodeId of options.voters) await this.#format(nodeId, options.areStatic === true ? undefined : voters);
-    for (const nodeId of options.voters) await this.run(nodeId, 'voter');
+    await this.#format(nodeId, options.areStatic === true ? undefined : voters);
   }
 
   /** Formats a broker's disk, optionally for another cluster, and starts it. It knows only the bootstrap servers. */
@@ -354,6 +360,7 @@ export class DriverCluster {
       clusterId,
       nodeId,
       voters: voters === undefined ? { kind: 'none' } : { kind: 'initial', voters },
+      verifiesNewQuorum: this.options.verifiesNewQuorum ?? false,
     });
     await this.time.resolve(format);
   }
