@@ -91,7 +91,7 @@ export { isCordoned } from './balancing/is-cordoned';
 export { isMetadataOnlyInZookeeper, type ZkMigration, type ZkMigrationState } from './migration/zk-migration';
 export { finalizeBlockers, type MigrationBlocker } from './migration/finalize-blockers';
 export { machineLookup } from './machine-lookup';
-export { hasPartitionProblem, topicHealth, type TopicHealth } from './partition-problems';
+export { hasPartitionProblem, topicHealth, type PartitionProblem, type TopicHealth } from './partition-problems';
 export { reportedReplicationFactor } from './reported-replication-factor';
 export {
   remoteLogStateOnWire,

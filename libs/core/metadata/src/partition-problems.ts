@@ -4,7 +4,7 @@ import { meetsMinIsr, NO_NODE, type MachineLookup } from '@milena/model';
 const PARTITION_PROBLEMS = ['offline', 'under-min-isr', 'under-replicated'] as const;
 
 /** A problem of a partition, as in the options of `kafka-topics --describe`. */
-type PartitionProblem = (typeof PARTITION_PROBLEMS)[number];
+export type PartitionProblem = (typeof PARTITION_PROBLEMS)[number];
 
 /** The part of a partition's state that decides its health. */
 interface Replication extends Readonly<Record<'replicas' | 'isr' | 'addingReplicas', readonly number[]>> {

@@ -33,7 +33,7 @@ export const brokerRows: RowGroup = {
         await cluster.createTopic('solo', [[2]], { [MIN_ISR]: '1' });
         await cluster.kill(2);
       },
-      report: ['BROKER_FENCED', OFFLINE, UNDER_MIN_ISR, UNDER_REPLICATED],
+      report: ['BROKER_FENCED', OFFLINE, UNDER_MIN_ISR],
       remedy: startNamed,
     },
     {
@@ -42,7 +42,7 @@ export const brokerRows: RowGroup = {
         await cluster.createTopic('solo', [[3]], { [MIN_ISR]: '1' });
         await cluster.stop(3);
       },
-      report: ['BROKER_FENCED', OFFLINE, UNDER_MIN_ISR, UNDER_REPLICATED],
+      report: ['BROKER_FENCED', OFFLINE],
       remedy: (cluster, { action }) => cluster.start(Number(capture(/^Start broker (\d+) /, action))),
     },
     {
@@ -55,7 +55,7 @@ export const brokerRows: RowGroup = {
         await cluster.stop(2);
         await cluster.start(1);
       },
-      report: ['BROKER_FENCED', OFFLINE, UNDER_MIN_ISR, UNDER_REPLICATED],
+      report: ['BROKER_FENCED', OFFLINE],
       remedy: (cluster, finding) => cluster.follow(finding, /--unclean/),
       remaining: ['BROKER_FENCED', UNDER_REPLICATED],
       restore: (cluster) => cluster.start(2),
@@ -67,7 +67,7 @@ export const brokerRows: RowGroup = {
         await cluster.createTopic('strict', [[1, 2]], { [MIN_ISR]: '2' });
         await cluster.stop(2);
       },
-      report: ['BROKER_FENCED', UNDER_MIN_ISR, UNDER_REPLICATED],
+      report: ['BROKER_FENCED', UNDER_MIN_ISR],
       remedy: (cluster, finding) => cluster.follow(finding, /^config set/, { values: { TOPIC: 'strict' } }),
       remaining: ['BROKER_FENCED', UNDER_REPLICATED],
       restore: (cluster) => cluster.start(2),

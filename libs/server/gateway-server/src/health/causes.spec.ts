@@ -5,7 +5,7 @@ import { change, cluster, codes, health, healthOf, type Scenario } from '../test
 const minIsr = (value: number) => topicConfig('orders', 'min.insync.replicas', `${value}`);
 const withoutReplica2 = [minIsr(2), change({ isr: [1] })];
 const broker2 = (fields: object) => ({ ...broker(2), ...fields }) as MetadataRecord;
-const UNEXPLAINED = ['PARTITIONS_UNDER_MIN_ISR', 'PARTITIONS_UNDER_REPLICATED'];
+const UNDER_MIN_ISR = 'PARTITIONS_UNDER_MIN_ISR';
 
 describe('the cause of a missing replica', () => {
   it.each<[string, MetadataRecord, NonNullable<Scenario['brokers']>[number]]>([
@@ -16,7 +16,7 @@ describe('the cause of a missing replica', () => {
     ['LOG_DIRECTORY_STALLED', broker(2), { stalledLogDirectories: [{ id: testUuid(202), path: '/data' }] }],
   ])('leads the report: %s', async (cause, record, report) => {
     const found = await health({ records: [record, ...withoutReplica2], brokers: { 1: {}, 2: report } });
-    expect(codes(found)).toEqual([cause, ...UNEXPLAINED.map((code) => `${code} < ${cause}`)]);
+    expect(codes(found)).toEqual([cause, `${UNDER_MIN_ISR} < ${cause}`]);
   });
 
   it.each<[string, MetadataRecord, NonNullable<Scenario['brokers']>]>([
@@ -35,26 +35,28 @@ describe('the cause of a missing replica', () => {
     ],
   ])('is not %s', async (_, record, brokers) => {
     const found = await health({ records: [record, ...withoutReplica2], brokers });
-    expect(codes(found)).toEqual(expect.arrayContaining(UNEXPLAINED));
+    expect(codes(found)).toContain(UNDER_MIN_ISR);
   });
 
   it.each([
-    [2, ['BROKER_FENCED', 'PARTITIONS_UNDER_MIN_ISR < BROKER_FENCED']],
-    [3, ['PARTITIONS_UNDER_MIN_ISR', 'BROKER_FENCED']],
-  ])('does not hide a slow replica beside a fenced one, with min.insync.replicas=%i', async (value, first) => {
+    [1, ['BROKER_FENCED', 'PARTITIONS_UNDER_REPLICATED < BROKER_FENCED', 'PARTITIONS_UNDER_REPLICATED'], 'broker 2'],
+    [2, ['BROKER_FENCED', `${UNDER_MIN_ISR} < BROKER_FENCED`, 'PARTITIONS_UNDER_REPLICATED'], 'broker 2'],
+    [3, [UNDER_MIN_ISR, 'BROKER_FENCED'], 'brokers 2 and 3'],
+  ])('does not hide a slow replica beside a fenced one, with min.insync.replicas=%i', async (value, expected, slow) => {
     const state = { replicas: [1, 2, 3], directories: [201, 202, 203].map(testUuid), isr: [1] };
     const found = await health({ records: [broker(3, { fenced: true }), minIsr(value), change(state)] });
-    const underReplicated = ['PARTITIONS_UNDER_REPLICATED < BROKER_FENCED', 'PARTITIONS_UNDER_REPLICATED'];
-    expect(codes(found)).toEqual([...first, ...underReplicated]);
-    expect(found.findings?.slice(2).map(({ problem }) => problem.slice(-9))).toEqual(['broker 3.', 'broker 2.']);
+    expect(codes(found)).toEqual(expected);
+    const unexplained = found.findings?.find(({ code, cause }) => code !== 'BROKER_FENCED' && cause === undefined);
+    expect(`${unexplained?.problem} ${unexplained?.action}`).toContain(`on ${slow}`);
+    expect(unexplained?.action).toContain('If a running broker does not catch up');
   });
 });
 
-it('attributes everything about an offline partition to the awaited broker, which takes its severity', async () => {
+it('reports an offline partition once, under the awaited broker, which takes its severity', async () => {
   const records = [broker(2, { fenced: true }), minIsr(2), change({ leader: -1, isr: [], elr: [2] })];
   const found = await health({ records });
-  const consequences = ['PARTITIONS_OFFLINE', ...UNEXPLAINED].map((code) => `${code} < BROKER_FENCED`);
-  expect(codes(found)).toEqual(['BROKER_FENCED', ...consequences]);
+  expect(codes(found)).toEqual(['BROKER_FENCED', 'PARTITIONS_OFFLINE < BROKER_FENCED']);
+  expect(found).toMatchObject({ offlinePartitionCount: 1, underMinIsrPartitionCount: 1 });
   expect(found.findings?.[0]).toMatchObject({ severity: 'STATUS_UNAVAILABLE' });
 });
 
@@ -74,6 +76,30 @@ it('reports the brokers that died with the majority of the controllers under the
   expect(codes(await healthOf(fixture))).toEqual(['NO_ACTIVE_CONTROLLER', 'BROKER_UNREACHABLE < NO_ACTIVE_CONTROLLER']);
 });
 
+describe('a controller and a broker with different node ids', () => {
+  const on = (host: string, node: MetadataRecord) =>
+    ({ ...node, listeners: [{ name: 'ANY', host, port: 9093, securityProtocol: 'PLAINTEXT' }] }) as MetadataRecord;
+  const fenced = broker(3, { fenced: true });
+
+  it.each<[string, string, string, string]>([
+    ['are one problem on a dead host', 'c', 'c', 'CONTROLLER_BEHIND < BROKER_FENCED'],
+    ['are two problems on two hosts', 'c', 'd', 'CONTROLLER_BEHIND'],
+    ['are two problems if their host runs', 'broker1', 'broker1', 'CONTROLLER_BEHIND'],
+  ])('%s', async (_, controllerHost, brokerHost, second) => {
+    const scenario = { records: [on(controllerHost, controller(103)), on(brokerHost, fenced)], nodes: { 1: {} } };
+    expect(codes(await health({ ...scenario, voterLagsMs: [0, 0, 11_000] }))).toEqual(['BROKER_FENCED', second]);
+  });
+
+  it('are one problem if the quorum died with their host', async () => {
+    const fixture = await cluster({ records: [on('broker2', controller(102))], brokers: { 1: {} } });
+    fixture.log.isLive = false;
+    expect(codes(await healthOf(fixture))).toEqual([
+      'NO_ACTIVE_CONTROLLER',
+      'BROKER_UNREACHABLE < NO_ACTIVE_CONTROLLER',
+    ]);
+  });
+});
+
 it('keeps an independent problem of higher severity first', async () => {
   const records = [broker(3, { fenced: true }), ...topic('other', 2, [-1])];
   expect(codes(await health({ records })).slice(0, 2)).toEqual(['PARTITIONS_OFFLINE', 'BROKER_FENCED']);
@@ -86,7 +112,7 @@ describe('a machine with several brokers', () => {
 
   it('has one leading finding that names it when it is down', async () => {
     const found = await health({ records: [...dead, ...withoutReplica2] });
-    expect(codes(found)).toEqual(['BROKER_FENCED', ...UNEXPLAINED.map((code) => `${code} < BROKER_FENCED`)]);
+    expect(codes(found)).toEqual(['BROKER_FENCED', `${UNDER_MIN_ISR} < BROKER_FENCED`]);
     expect(found.findings?.[0]).toMatchObject({
       problem: expect.stringMatching(/^All brokers of machine b are fenced/),
       action: expect.stringContaining('decommission --machine ID'),

@@ -69,7 +69,6 @@ describe('GetClusterHealth', () => {
       reasons: [
         'Broker 2 is fenced: it is down, starting, or cut off from the controllers.',
         '1 partition of topic orders has fewer in-sync replicas than min.insync.replicas, so producers with acks=all are rejected.',
-        '1 partition of topic orders has replicas that are not in sync, on broker 2.',
       ],
       inactiveBrokerIds: [2],
       underReplicatedPartitionCount: 1,
@@ -84,8 +83,7 @@ describe('GetClusterHealth', () => {
   ])('%s a lower min.insync.replicas for a partition %s a leader', async (_verb, _case, state, isSuggested) => {
     const records = [topicConfig('orders', 'min.insync.replicas', '2'), change(state)];
     const { findings = [] } = await health({ records });
-    const finding = findings.find(({ code }) => code === 'PARTITIONS_UNDER_MIN_ISR');
-    expect(finding?.action.includes('min.insync.replicas=1')).toBe(isSuggested);
+    expect(findings.some(({ action }) => action.includes('min.insync.replicas=1'))).toBe(isSuggested);
   });
 
   const dynamic = (resourceName: string, value: string): MetadataRecord => ({

@@ -13,6 +13,7 @@ import { AFFECTED_MAX, affectedPartitions, partitionFindings } from './partition
 import { rackFindings } from './rack-findings';
 import { registryFindings } from './registry-findings';
 import { replicationFactorFindings } from './replication-factor-findings';
+import { silentHosts, type SilentHosts } from './silent-hosts';
 import { strayFindings } from './stray-findings';
 import { supervisorFindings } from './supervisor-findings';
 import { fullDiskAdvice, tieringFindings } from './tiering-findings';
@@ -43,21 +44,22 @@ export function clusterHealth(
   const ofBrokers = brokerFindings(image, reports).map((each) =>
     each.code === 'DISK_FULL' ? { ...each, action: `${fullDiskAdvice(image, ofTiering)}${each.action}` } : each,
   );
+  const findings = [
+    ...others,
+    ...partitionFindings(image, partitions),
+    ...ofBrokers,
+    ...ofTiering,
+    ...supervisorFindings(image, nodes),
+    ...corruptionFindings(reports),
+    ...replicationFactorFindings(image, reports, nodes, registries ?? []),
+    ...(registries === undefined ? [] : registryFindings(image, registries)),
+    ...machineFindings(image),
+    ...rackFindings(image),
+    ...mismatchFindings(image, nodes),
+    ...strayFindings(reports),
+  ];
   return {
-    ...healthOf([
-      ...others,
-      ...partitionFindings(image, partitions),
-      ...ofBrokers,
-      ...ofTiering,
-      ...supervisorFindings(image, nodes),
-      ...corruptionFindings(reports),
-      ...replicationFactorFindings(image, reports, nodes, registries ?? []),
-      ...(registries === undefined ? [] : registryFindings(image, registries)),
-      ...machineFindings(image),
-      ...rackFindings(image),
-      ...mismatchFindings(image, nodes),
-      ...strayFindings(reports),
-    ]),
+    ...healthOf(findings, silentHosts(image, nodes)),
     inactiveBrokerIds: image.brokers().flatMap((broker) => (isActiveBroker(broker) ? [] : [broker.id])),
     offlinePartitionCount: offline.count,
     underReplicatedPartitionCount: underReplicated.count,
@@ -67,8 +69,8 @@ export function clusterHealth(
 }
 
 /** Creates a health report that has only findings. */
-export function healthOf(unordered: readonly Finding[]): ClusterHealth {
-  const findings = orderFindings(unordered).map(({ worst, ...finding }) => ({
+export function healthOf(unordered: readonly Finding[], silent: SilentHosts = new Map()): ClusterHealth {
+  const findings = orderFindings(unordered, silent).map(({ worst, ...finding }) => ({
     ...finding,
     severity: rank(worst) <= rank('PARTITIONS_OFFLINE') ? UNAVAILABLE : DEGRADED,
     resources: finding.resources.slice(0, AFFECTED_MAX),

@@ -1,9 +1,10 @@
 import { resourceId } from '@milena/admin-api';
 import { FINDING_CODES, type Finding } from './finding';
+import type { SilentHosts } from './silent-hosts';
 
 /**
  * A finding of the first code is a consequence of a finding of the second code that names all of its nodes: a node with
- * both roles is one process, and the old disk of a controller never catches up.
+ * both roles is one process, and the old disk of a controller never catches up. The nodes of a silent host count as one.
  */
 const CAUSES_ON_SAME_NODES: readonly (readonly [consequence: Finding['code'], cause: Finding['code']])[] = [
   ['BROKER_UNREACHABLE', 'NO_ACTIVE_CONTROLLER'],
@@ -18,9 +19,9 @@ type OrderedFinding = Finding & { readonly worst: Finding['code'] };
 export const rank = (code: Finding['code']): number => FINDING_CODES.indexOf(code);
 
 /** Sorts the leading findings by their most severe effect, and puts the consequences of each directly after it. */
-export function orderFindings(unordered: readonly Finding[]): readonly OrderedFinding[] {
+export function orderFindings(unordered: readonly Finding[], silent: SilentHosts): readonly OrderedFinding[] {
   const findings = unordered
-    .map((finding) => ({ ...finding, ...causeOnSameNodes(finding, unordered), worst: finding.code }))
+    .map((finding) => ({ ...finding, ...causeOnSameNodes(finding, unordered, silent), worst: finding.code }))
     .sort((left, right) => rank(left.code) - rank(right.code));
   return findings
     .filter(({ cause }) => cause === undefined)
@@ -33,11 +34,16 @@ export function orderFindings(unordered: readonly Finding[]): readonly OrderedFi
     .flatMap(({ leading, consequences }) => [leading, ...consequences]);
 }
 
-function causeOnSameNodes({ code, resources }: Finding, all: readonly Finding[]): Pick<Finding, 'cause'> {
+function causeOnSameNodes(
+  { code, resources }: Finding,
+  all: readonly Finding[],
+  silent: SilentHosts,
+): Pick<Finding, 'cause'> {
+  const placeOf = (name: string): string => silent.get(resourceId(name)) ?? resourceId(name);
   for (const [consequence, cause] of CAUSES_ON_SAME_NODES) {
     if (consequence !== code) continue;
-    const nodeIds = all.find((each) => each.code === cause)?.resources.map(resourceId) ?? [];
-    if (resources.every((name) => nodeIds.includes(resourceId(name)))) return { cause };
+    const places = all.find((each) => each.code === cause)?.resources.map(placeOf) ?? [];
+    if (resources.every((name) => places.includes(placeOf(name)))) return { cause };
   }
   return {};
 }

@@ -6,7 +6,7 @@ import {
   isActiveBroker,
   UNCLEAN_ELECTION_HINT,
   type MetadataImage,
-  type PartitionState,
+  type PartitionProblem,
 } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
 import { agreeing, named, partitionsOf, type BrokerReports, type Finding } from './finding';
@@ -26,7 +26,6 @@ interface MissingReplica {
 interface Group {
   readonly cause: Finding['cause'];
   count: number;
-  isAnyOnline: boolean;
   readonly topics: Set<string>;
   readonly brokerIds: Set<number>;
 }
@@ -37,21 +36,18 @@ class Affected {
   readonly names: string[] = [];
   readonly #groups = new Map<Finding['cause'], Group>();
 
-  /** Adds a partition to the group of each cause among `missing`, or to the group without a cause if there is none. */
-  add(topic: string, partition: number, { leader }: PartitionState, missing: readonly MissingReplica[]): void {
+  /** Counts a partition as Kafka's metrics do, even if a more severe finding reports it. */
+  add(topic: string, partition: number): void {
     this.count += 1;
     if (this.names.length < AFFECTED_MAX) this.names.push(partitionName({ topic, partition }));
+  }
+
+  /** Reports a partition in the group of each cause among `missing`, or in the group without a cause if there is none. */
+  report(topic: string, missing: readonly MissingReplica[]): void {
     for (const cause of missing.length === 0 ? [undefined] : new Set(missing.map((replica) => replica.cause))) {
-      const group = this.#groups.get(cause) ?? {
-        cause,
-        count: 0,
-        isAnyOnline: false,
-        topics: new Set(),
-        brokerIds: new Set(),
-      };
+      const group = this.#groups.get(cause) ?? { cause, count: 0, topics: new Set(), brokerIds: new Set() };
       this.#groups.set(cause, group);
       group.count += 1;
-      group.isAnyOnline ||= leader !== NO_NODE;
       group.topics.add(topic);
       for (const replica of missing) if (replica.cause === cause) group.brokerIds.add(replica.brokerId);
     }
@@ -71,7 +67,10 @@ class Affected {
 /** The partitions with a problem. A partition may be in several lists. */
 export type AffectedPartitions = Readonly<Record<'offline' | 'underMinIsr' | 'underReplicated', Affected>>;
 
-/** Finds the partitions that are offline, below `min.insync.replicas` or under-replicated. */
+/**
+ * Finds the partitions that are offline, below `min.insync.replicas` or under-replicated. Each missing replica is reported
+ * once, with the most severe problem that it causes.
+ */
 export function affectedPartitions(image: MetadataImage, reports: BrokerReports): AffectedPartitions {
   const found = { offline: new Affected(), underMinIsr: new Affected(), underReplicated: new Affected() };
   const minIsrOfTopic = effectiveMinIsr(image, reports);
@@ -83,23 +82,23 @@ export function affectedPartitions(image: MetadataImage, reports: BrokerReports)
       partition += 1;
       const { leader, isr, replicas, addingReplicas } = state;
       if (leader !== NO_NODE && isr.length === replicas.length) continue;
-      const causeOf = (brokerId: number) => replicaCause(image, reports, state, brokerId);
-      const awaitedIds = leader === NO_NODE ? awaitedBrokers(image, state) : [];
-      const awaited = blamed(
-        awaitedIds.map((brokerId) => ({ brokerId, cause: causeOf(brokerId) })),
-        1,
-      );
-      // No replica can catch up without a leader, so the cause of an offline partition also explains its other replicas.
-      const outOfSync = replicas
-        .filter((id) => !isr.includes(id) && !addingReplicas.includes(id))
-        .map((brokerId) => ({ brokerId, cause: causeOf(brokerId) ?? awaited[0]?.cause }));
       const minIsr = Math.min(minIsrOf(leader), replicas.length);
-      if (hasPartitionProblem('offline', state, minIsr, machineOf))
-        found.offline.add(topic.name, partition, state, awaited);
-      if (hasPartitionProblem('under-min-isr', state, minIsr, machineOf))
-        found.underMinIsr.add(topic.name, partition, state, blamed(outOfSync, Math.max(1, minIsr - isr.length)));
-      if (hasPartitionProblem('under-replicated', state, minIsr, machineOf))
-        found.underReplicated.add(topic.name, partition, state, outOfSync);
+      const has = (problem: PartitionProblem) => hasPartitionProblem(problem, state, minIsr, machineOf);
+      const missing = (ids: readonly number[]) =>
+        ids.map((brokerId) => ({ brokerId, cause: replicaCause(image, reports, state, brokerId) }));
+      if (has('under-min-isr')) found.underMinIsr.add(topic.name, partition);
+      if (has('under-replicated')) found.underReplicated.add(topic.name, partition);
+      if (has('offline')) {
+        // No replica can catch up without a leader, so this is the partition's only finding.
+        found.offline.add(topic.name, partition);
+        found.offline.report(topic.name, blamed(missing(awaitedBrokers(image, state)), 1));
+        continue;
+      }
+      const outOfSync = missing(replicas.filter((id) => !isr.includes(id) && !addingReplicas.includes(id)));
+      const needed = has('under-min-isr') ? blamed(outOfSync, Math.max(1, minIsr - isr.length)) : undefined;
+      if (needed !== undefined) found.underMinIsr.report(topic.name, needed);
+      const others = outOfSync.filter(({ brokerId }) => !needed?.some((each) => each.brokerId === brokerId));
+      if (has('under-replicated') && others.length > 0) found.underReplicated.report(topic.name, others);
     }
   }
   return found;
@@ -163,13 +162,11 @@ function offlineAction(image: MetadataImage, awaited: readonly number[]): string
   return `${start}${restore}As a last resort, if the disks are lost for good: ${UNCLEAN_ELECTION_HINT}.`;
 }
 
-function underMinIsrAction(group: Group): string {
-  // A partition without a leader accepts no writes, whatever its min.insync.replicas.
-  const lastResort = group.isAnyOnline
-    ? ' As a last resort, if writes cannot wait and you accept that one more failure loses acknowledged records, run ' +
-      `\`milena config set topic TOPIC ${MIN_ISR}=1\`, and undo it afterwards.`
-    : '';
-  return `Bring the replicas on ${outOfSyncBrokers(group)} back in sync.${lastResort}`;
+function underMinIsrAction(image: MetadataImage, group: Group): string {
+  const lastResort =
+    'As a last resort, if writes cannot wait and you accept that one more failure loses acknowledged records, run ' +
+    `\`milena config set topic TOPIC ${MIN_ISR}=1\`, and undo it afterwards.`;
+  return `Bring the replicas on ${outOfSyncBrokers(group)} back in sync. ${underReplicatedAction(image, group)} ${lastResort}`;
 }
 
 function underReplicatedAction(image: MetadataImage, { topics, cause }: Group): string {
@@ -194,7 +191,7 @@ export function partitionFindings(image: MetadataImage, found: AffectedPartition
     ]),
     ...found.underMinIsr.findings('PARTITIONS_UNDER_MIN_ISR', (group) => [
       `fewer in-sync replicas than ${MIN_ISR}, so producers with acks=all are rejected.`,
-      underMinIsrAction(group),
+      underMinIsrAction(image, group),
     ]),
     ...found.underReplicated.findings('PARTITIONS_UNDER_REPLICATED', (group) => [
       `replicas that are not in sync, on ${outOfSyncBrokers(group)}.`,
