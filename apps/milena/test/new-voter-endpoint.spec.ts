@@ -61,6 +61,10 @@ describe("the listener of a new voter, from the profile's gateway", () => {
     expect(await endpointOf(104)).toEqual(success({ host: 'new', port: 9093 }));
   });
 
+  it('is not awaited until the timeout for a node id that does not exist', async () => {
+    expect(await endpointOf(7)).toMatchObject({ ok: false, error: { code: 'VOTER_NOT_FOUND' } });
+  });
+
   it('is not awaited for a running broker', async () => {
     await expect(endpointOf(1)).rejects.toThrow('node 1 is running, but is not a controller; the voters are 101');
   });

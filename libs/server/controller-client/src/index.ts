@@ -8,6 +8,7 @@ export { callController } from './call-controller';
 export { callFailure, decodePeerResponse } from './call-failure';
 export { createChannelCache, type ChannelCache } from './channel-cache';
 export { observeQuorum } from './observe-quorum';
+export { CONTROLLER_START_MS, unknownController } from './next-voter-step';
 export { promoteController } from './promote-controller';
 export { createQuorumAdmin, type QuorumAdmin, type QuorumState, type ReplicaState } from './quorum-admin';
 export { createQuorumLeaderChannel, type QuorumLeaderChannel } from './quorum-leader-channel';

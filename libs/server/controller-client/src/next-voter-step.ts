@@ -4,6 +4,14 @@ import type { QuorumState, ReplicaState } from './quorum-admin';
 
 /** A replica that has not fetched for this long counts as stopped. A running one fetches about twice per second. */
 const SILENCE_MS = 5_000;
+/** How long a controller that is not a voter may take to start fetching, before its node id counts as a mistake. */
+export const CONTROLLER_START_MS = 10_000;
+
+/** The failure for a node id that belongs to no voter, and to no observer that has fetched for CONTROLLER_START_MS. */
+export function unknownController(nodeId: number): Result<never> {
+  const advice = 'check the id, or format and start that controller and try again';
+  return failure('VOTER_NOT_FOUND', `node ${nodeId} is neither a voter nor a running observer; ${advice}`);
+}
 
 /** Which controller is to become a voter, and which voter it replaces. */
 export interface VoterGoal {
@@ -91,8 +99,12 @@ function promotion(goal: VoterGoal, observation: QuorumObservation): Result<Vote
   const { nodeId } = goal;
   const candidates = observersOf(nodeId, observation);
   const [observer, second] = candidates;
-  if (observer === undefined)
+  if (observer === undefined) {
+    const { first, latest } = observation;
+    if (voterOf(latest, nodeId) === undefined && leaderTimeMs(latest) - leaderTimeMs(first) >= CONTROLLER_START_MS)
+      return unknownController(nodeId);
     return wait(`no new controller ${nodeId} fetches the metadata log; format it with the cluster id, and start it`);
+  }
   if (second !== undefined)
     return wait(
       `several observers have the node id ${nodeId} (${candidates.map(describe).join('; ')}); stop all but one`,

@@ -99,6 +99,12 @@ describe('promoteController', () => {
       9_000,
     ],
     [
+      'waits for a controller with a new node id to start',
+      { ...NEW_ID, observers: [{ name: '4:a', startsAtMs: 9_000, catchesUpAtMs: 20_000 }], goal: { nodeId: 4 } },
+      ['add 4:a at host-4:a'],
+      20_000,
+    ],
+    [
       'waits for the controller to catch up',
       { ...NEW_DISK, observers: [{ name: '3:new', catchesUpAtMs: 9_000 }] },
       SWAP,
@@ -174,6 +180,9 @@ describe('promoteController', () => {
       /no controller listener/,
     ],
     ['no majority would remain', { ...NEW_DISK, voters: [dead('2:a', -100), dead('3:old')] }, /no majority.*: 2$/],
+    ['no node has the added id', { ...NEW_ID, goal: { nodeId: 9 } }, /^VOTER_NOT_FOUND: node 9 is neither/],
+    ['no node has the replaced id', { ...NEW_ID, goal: { nodeId: 9, replacedId: 9 } }, /^VOTER_NOT_FOUND: node 9/],
+    ['no node has the new id', { ...NEW_ID, goal: { nodeId: 9, replacedId: 3 } }, /^VOTER_NOT_FOUND: node 9/],
     ['the replaced id is not a voter', { ...NEW_ID, goal: { nodeId: 4, replacedId: 9 } }, /^VOTER_NOT_FOUND.*1, 2, 3$/],
     [
       'the new id is that of another voter',

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { CommandFailure } from '@milena/cli-runtime';
 import { withGateway, type GatewayClient } from '@milena/cli-runtime/gateway';
 import { gatewaysInFile } from '@milena/cli-runtime/kafka';
-import type { QuorumAdmin } from '@milena/controller-client';
+import { CONTROLLER_START_MS, unknownController, type QuorumAdmin } from '@milena/controller-client';
 import { parseEndpoint, success, type Endpoint, type Result } from '@milena/model';
 import { QuorumService } from '@milena/proto/admin/quorum';
 import type { QuorumOptions } from './quorum-client';
@@ -39,16 +39,14 @@ export async function newVoterEndpoint(
   if (known !== undefined) return success(known);
   const adminServer = gatewaysInFile(options.commandConfig);
   if (adminServer !== undefined)
-    return success(
-      await withGateway({ ...options, adminServer }, (gateway) => observerEndpoint(gateway, nodeId, options.timeout)),
-    );
+    return withGateway({ ...options, adminServer }, (gateway) => observerEndpoint(gateway, nodeId, options.timeout));
   const remedy = 'pass --endpoint HOST:PORT, or connect to the controllers with --bootstrap-controller';
   throw new CommandFailure(2, `a broker does not report the listener of controller ${nodeId}; ${remedy}`);
 }
 
 /** Waits until a controller with the node id fetches the metadata log, and returns its listener. Fails if it has none. */
-async function observerEndpoint(gateway: GatewayClient, nodeId: number, timeoutMs: number): Promise<Endpoint> {
-  const deadlineMs = performance.now() + timeoutMs;
+async function observerEndpoint(gateway: GatewayClient, nodeId: number, timeoutMs: number): Promise<Result<Endpoint>> {
+  const deadlineMs = performance.now() + Math.min(timeoutMs, CONTROLLER_START_MS);
   let sinceSeconds: bigint | undefined;
   do {
     const { leaderId, voters = [], observers = [] } = (await gateway.client(QuorumService).getQuorum({})).quorum ?? {};
@@ -62,13 +60,12 @@ async function observerEndpoint(gateway: GatewayClient, nodeId: number, timeoutM
         (replica.lastFetchTime?.seconds ?? 0n) > sinceSeconds,
     );
     const endpoint = running.map((replica) => parseEndpoint(replica.endpoint)).find((each) => each !== undefined);
-    if (endpoint !== undefined) return endpoint;
+    if (endpoint !== undefined) return success(endpoint);
     if (running.length > 0) {
       const voterIds = voters.map((voter) => voter.nodeId).join(', ');
       throw new CommandFailure(1, `node ${nodeId} is running, but is not a controller; the voters are ${voterIds}`);
     }
     await delay(POLL_MS);
   } while (performance.now() < deadlineMs);
-  const problem = `no new controller ${nodeId} fetches the metadata log; format it with the cluster id, and start it`;
-  throw new CommandFailure(124, `timed out after ${timeoutMs} ms: ${problem}`);
+  return unknownController(nodeId);
 }

@@ -386,7 +386,8 @@ export const QuorumService: GenService<{
   /**
    * Replaces a voter by a controller that is running as an observer: one with the same node id and a new disk, or one
    * with a new node id. Waits until that controller has caught up, and returns once the new voter set is committed.
-   * Fails with DUPLICATE_VOTER if the voter and an observer with its node id are both running, and with
+   * Fails with DUPLICATE_VOTER if the voter and an observer with its node id are both running, with
+   * VOTER_NOT_FOUND if the new node id has been neither a voter nor a running observer for 10 s, and with
    * REQUEST_TIMED_OUT and the obstacle after the timeout. A repeated call continues an interrupted one.
    *
    * @generated from rpc milena.admin.v1.QuorumService.ReplaceVoter
