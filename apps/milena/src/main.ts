@@ -1,12 +1,14 @@
 import { CommandFailure, printableLines } from '@milena/cli-runtime';
 import { CommanderError } from 'commander';
 import { exitOnClosedPipe } from './exit-on-closed-pipe';
+import { exitOnUncaughtError } from './exit-on-uncaught-error';
 import { runCommand } from './run-command';
 
 /** Runs the CLI. Data goes to stdout and messages to stderr; see FailureExitCode for the exit codes. */
 async function main(): Promise<void> {
   // Formatted log directories contain SCRAM credentials: other users of the machine get no access to any new file.
   process.umask(process.umask(0o077) | 0o007);
+  process.on('uncaughtException', exitOnUncaughtError);
   process.stdout.on('error', exitOnClosedPipe);
   try {
     await runCommand(process.argv.slice(2), { environment: process.env });
