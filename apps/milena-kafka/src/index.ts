@@ -1,3 +1,5 @@
+import { raiseTestTimeout } from './handle/raise-test-timeout';
+
 export type { Chaos, ChaosReport, Fault, Faults, RequestFault, RequestScope, Scope } from './api/faults';
 export type {
   DecodedMessage,
@@ -33,3 +35,6 @@ export type {
 export type { ApiName, ErrorName } from './api/protocol-names';
 export { shareServer, startKafka } from './start-kafka';
 export { useKafka, type Hooks } from './use-kafka';
+
+// A test that calls `startKafka` is already running, and its timeout can no longer change.
+raiseTestTimeout();

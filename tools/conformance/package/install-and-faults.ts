@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { root } from '../harness/cluster.ts';
@@ -9,7 +9,7 @@ import { expect, run as runCommand } from '../harness/process.ts';
 
 export const title =
   'the packed milena-kafka installs and runs on three Node versions, with fault injection and the examples';
-export const needs = ['olderNodes'];
+export const needs = ['olderNodes', 'kcat'];
 export const tier = 'core';
 export const timeoutMs = 660_000;
 export const covers = [
@@ -56,6 +56,17 @@ async function checkControlProtocol(node: string, cwd: string, note: Note) {
   expect(/^bootstrap.servers: \S+:\d+\nlog start offset: 1\n$/.test(stdout), `the example of ${page} says ${stdout}`);
 }
 
+/** Runs a test with the runner of an example, and with that runner's default timeout. */
+async function checkDefaultTimeouts(example: string, project: string) {
+  const cwd = join(example, 'defaults');
+  cpSync(join(project, 'default-timeouts.js'), join(cwd, 'default-timeouts.test.js'));
+  writeFileSync(join(cwd, 'package.json'), '{}');
+  writeFileSync(join(cwd, 'vitest.config.mjs'), 'export default { test: { globals: true } };');
+  const bin = join(example, 'node_modules', '.bin');
+  const args = existsSync(join(bin, 'jest')) ? [join(bin, 'jest')] : [join(bin, 'vitest'), 'run'];
+  await runCommand(process.execPath, args, { cwd });
+}
+
 export const run = (note: Note, { rounds = 20 }: CaseContext) =>
   withPackage(async ({ directory, project: cwd, tarball, unpackedSize, added, installMs }) => {
     note(`${added} package, ${(unpackedSize / 1e6).toFixed(1)} MB unpacked, installed in ${Math.round(installMs)} ms`);
@@ -79,5 +90,6 @@ export const run = (note: Note, { rounds = 20 }: CaseContext) =>
       cpSync(join(examples, name), example, { recursive: true });
       await npm(example, 'install', '--save-dev', tarball);
       await npm(example, 'test');
+      await checkDefaultTimeouts(example, cwd);
     }
   });

@@ -3,8 +3,8 @@ import type { Duration } from './options';
 const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1e3, m: 60e3, h: 3_600e3, d: 86_400e3 };
 const DURATION_MS_MAX = 100 * 366 * 86_400e3;
 
-/** Default timeout of the methods that wait for a condition. */
-export const DEFAULT_TIMEOUT = '4s';
+/** Default timeout of the methods that wait for a condition. Many consumers first commit after 5 s. */
+export const DEFAULT_TIMEOUT = '10s';
 
 /** Converts a `Duration` to milliseconds. Throws a TypeError that contains `name` if it is invalid. */
 export function milliseconds(duration: Duration, name = 'timeout'): number {

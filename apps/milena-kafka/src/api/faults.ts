@@ -31,7 +31,7 @@ export interface Fault extends AsyncDisposable, Disposable {
 /** An injected fault that affects matching requests. */
 export interface RequestFault extends Fault {
   /**
-   * Waits until the fault has affected `times` requests in total (default: 1). Rejects after `timeout` (default: 4 s).
+   * Waits until the fault has affected `times` requests in total (default: 1). Rejects after `timeout` (default: 10 s).
    */
   hit(times?: number, options?: { readonly timeout?: Duration }): Promise<void>;
 }

@@ -19,7 +19,7 @@ export interface MessagesOptions<Body = string> {
    * wait.
    */
   readonly until?: number | ((messages: readonly Message<Body>[]) => boolean);
-  /** Maximum time to wait. Default: 4 s, slightly below the default timeout of test runners. */
+  /** Maximum time to wait. Default: 10 s. */
   readonly timeout?: Duration;
 }
 
@@ -67,8 +67,8 @@ export interface GroupCondition {
   /** Exact number of members. */
   readonly members?: number;
   /**
-   * Maximum lag of the group, in records. Only committed offsets count, so a consumer that commits periodically needs an
-   * `auto.commit.interval.ms` well below the timeout. The default of librdkafka, 5 s, is above it.
+   * Maximum lag of the group, in records. Only committed offsets count, so the wait can take as long as the consumer's
+   * `auto.commit.interval.ms`: 5 s by default in librdkafka.
    */
   readonly lag?: number;
 }
@@ -129,7 +129,7 @@ export interface Kafka extends AsyncDisposable {
   messages(topic: string, options?: MessagesOptions): Promise<Message[]>;
   /** Returns the leader and offsets of each partition of a topic, with the committed offsets of `group` if given. */
   offsets(topic: string, options?: { readonly group?: string }): Promise<PartitionOffsets[]>;
-  /** Waits until a group is not rebalancing and meets the condition. Rejects after `timeout` (default: 4 s). */
+  /** Waits until a group is not rebalancing and meets the condition. Rejects after `timeout` (default: 10 s). */
   waitForGroup(group: string, condition?: GroupCondition & { readonly timeout?: Duration }): Promise<Group>;
   /**
    * Restores the initial state of the cluster. Undoes faults, resets the clock, aborts open transactions, restores

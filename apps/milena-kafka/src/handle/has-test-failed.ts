@@ -1,12 +1,9 @@
+import { jestState } from './jest-state';
+
 /** What Vitest and `node:test` pass to an `afterEach` hook. */
 interface HookContext {
   readonly task?: { readonly result?: { readonly state?: string } };
   readonly passed?: boolean;
-}
-
-/** The state of jest-circus, which Jest passes to no hook. */
-interface JestState {
-  readonly currentlyRunningTest?: { readonly errors: readonly unknown[] } | null;
 }
 
 /**
@@ -16,7 +13,5 @@ interface JestState {
 export function hasTestFailed(context: HookContext | undefined): boolean {
   if (context?.task?.result?.state !== undefined) return context.task.result.state === 'fail';
   if (context?.passed !== undefined) return !context.passed;
-  const key = Object.getOwnPropertySymbols(globalThis).find(({ description }) => description === 'JEST_STATE_SYMBOL');
-  const jest = key && (Reflect.get(globalThis, key) as JestState | undefined);
-  return jest?.currentlyRunningTest?.errors.length !== 0;
+  return jestState()?.currentlyRunningTest?.errors.length !== 0;
 }

@@ -7,10 +7,10 @@ import { committedBy, coordinatorOf, hasOffsetsTopic, offsetAt } from './offsets
 import { partitionsOf } from './partitions';
 import { committedBatches } from './read-messages';
 
-/** librdkafka's first commit comes 5 s after its start, when Jest and Vitest have ended the test. Waiting longer cannot help. */
+/** A fetch does not show that the application has received a record, because clients fetch ahead. Only a commit does. */
 const COMMIT_HINT =
   '\nThe lag counts committed offsets. By default, librdkafka clients such as @confluentinc/kafka-javascript commit only ' +
-  "every 5 s: set 'auto.commit.interval.ms': 100 on the consumer, or raise the timeouts of waitForGroup and of the test.";
+  "every 5 s: set 'auto.commit.interval.ms': 100 on the consumer to wait less.";
 
 /**
  * Waits until the metadata has settled and every running broker has loaded the groups that it coordinates. With
