@@ -274,6 +274,18 @@ describe('return values of LeaderState', () => {
     expect([append(1), state.highWatermark]).toEqual([false, 90]);
   });
 
+  test('count the machine of an added replica although the AlterPartition response came before the metadata', () => {
+    const machineOf = (id: number): string => (id === 3 ? 'b' : 'a');
+    const { state, fetch } = fixture({ isr: [1, 2], addingReplicas: [3], minInsyncReplicas: 2, machineOf });
+    fetch(3, 100);
+    const expansion = state.proposeExpansion(3)!;
+    const completed = { leaderEpoch: 5, isr: [1, 2, 3], partitionEpoch: 8 };
+    state.proposalAccepted(expansion, completed);
+    state.update({ ...completed, replicas: [1, 2, 3], addingReplicas: [] }, 0);
+    state.proposalAccepted(expansion, { leaderEpoch: 5, isr: [1, 2], partitionEpoch: 9 });
+    expect(state.hasMinIsr).toBe(false);
+  });
+
   test('report a partition update as new only once', () => {
     const state = leader();
     const update = { leaderEpoch: 5, isr: [1, 2], partitionEpoch: 8, replicas: [1, 2, 3], addingReplicas: [] };

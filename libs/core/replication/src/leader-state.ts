@@ -294,7 +294,11 @@ export class LeaderState {
 
   /** Applies a partition change from the metadata log within this leader epoch. Returns false if it is stale. */
   update(update: PartitionUpdate, nowMs: number): boolean {
-    if (!this.#isr.commit(update)) return false;
+    // An AlterPartition response may have delivered this partition epoch already. It lacks the replicas, which the same
+    // change alters if it completes a reassignment.
+    const isCurrent = update.leaderEpoch === this.leaderEpoch && update.partitionEpoch === this.partitionEpoch;
+    const isCompleted = isCurrent && update.addingReplicas.length !== this.#addingReplicas.length;
+    if (!this.#isr.commit(update) && !isCompleted) return false;
     this.#replicas = update.replicas;
     this.#addingReplicas = update.addingReplicas;
     this.#trackFollowers(nowMs);
