@@ -21,9 +21,11 @@ export async function deleteExpiredPoints(context: BackupContext, catalog: Point
   const expired = expiredPoints(catalog.names, { nowMs: context.platform.clock.wallMs(), retentionMs }).filter(
     (name) => name < (completePoint(image) ?? '') && !isPaused(context, name),
   );
-  const isUnknown = (topicId: string): boolean =>
-    catalog.topic(topicId) === undefined && !image.remoteTombstones.has(topicId);
-  const markers = [...catalog.purged].filter(isUnknown);
+  // A cold backup can bring a purged topic back, and its marker would then keep it out of every restore.
+  const isObsolete = (topicId: string): boolean =>
+    image.topicById(topicId) !== undefined ||
+    (catalog.topic(topicId) === undefined && !image.remoteTombstones.has(topicId));
+  const markers = [...catalog.purged].filter(isObsolete);
   const keys = [...expired.map((name) => POINTS_PREFIX + name), ...markers.map((topicId) => PURGED_PREFIX + topicId)];
   const deleted = await deleteIfOwner(context, keys);
   if (!deleted.ok) return deleted;

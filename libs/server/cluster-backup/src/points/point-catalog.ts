@@ -74,6 +74,7 @@ export class PointCatalog {
       const image = this.context.image();
       const newest = await this.newestBackups(image);
       if (!newest.ok) return newest;
+      const purgedBefore = [...this.purged];
       const [listed, purged] = await Promise.all([listPoints(store, signal), listObjects(this.context, PURGED_PREFIX)]);
       if (!listed.ok) return storeFailure(listed.error);
       if (!purged.ok) return storeFailure(purged.error);
@@ -89,6 +90,7 @@ export class PointCatalog {
         else if (isUnreadable(point.error)) this.#isReadable.set(name, false);
         else return storeFailure(point.error);
       }
+      for (const topicId of purgedBefore) if (!purged.value.has(PURGED_PREFIX + topicId)) this.purged.delete(topicId);
       for (const key of purged.value.keys()) this.purged.add(key.slice(PURGED_PREFIX.length));
       this.retain(names);
       return success(undefined);
