@@ -46,6 +46,8 @@ export interface PartContent {
   /** The `BackupVersion.position`. Within a leader epoch, it changes when the content of a partition does. */
   readonly position: number;
   entries(): Promise<Result<Iterable<Uint8Array>>>;
+  /** Set when `entries` has skipped the offsets of an unknown topic. A restore commits offsets before it creates the topic. */
+  isPartial?: boolean;
 }
 
 /** Returns the current content of a part that this broker writes. Fails while its partition is loading. */
@@ -74,9 +76,10 @@ export async function partContent(
   if (committed === undefined)
     return failure('COORDINATOR_LOAD_IN_PROGRESS', `The groups of ${OFFSETS_TOPIC}-${index} are not loaded yet.`);
   // The newest image, because a group may have committed offsets for a topic that `image` does not have yet.
-  const entries = offsetEntries(committed.groups, context.image());
-  return success({
+  const entries = offsetEntries(committed.groups, context.image(), () => (content.isPartial = true));
+  const content: PartContent = {
     position: Math.max(end.value, committed.position),
     entries: () => Promise.resolve(success(entries)),
-  });
+  };
+  return success(content);
 }

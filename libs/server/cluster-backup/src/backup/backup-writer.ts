@@ -56,6 +56,8 @@ interface Upload {
   /** Changes when the part must be uploaded without waiting for a recovery point. */
   readonly stamp: string;
   readonly position: number;
+  /** Whether the same position may have more content later. */
+  readonly isPartial: boolean;
   /** When the store was last known to have the part's current content. */
   readonly wallMs: number;
 }
@@ -243,7 +245,7 @@ export class BackupWriter {
     const content = await partContent(this.context, image, part);
     if (!content.ok) return failure('COORDINATOR_LOAD_IN_PROGRESS', content.error.message);
     const { position } = content.value;
-    if (part === 'metadata' || last?.stamp !== stamp || last.position !== position) {
+    if (part === 'metadata' || last?.stamp !== stamp || last.position !== position || last.isPartial) {
       if (!(await (round.isOwner ??= this.context.ownership.checkAfterWait())))
         return failure('KAFKA_STORAGE_ERROR', this.context.ownership.lastError?.message ?? 'The broker is stopping.');
       const version = { part, generation, ...image.provenance, position, timeMs: Math.floor(wallMs), origin };
@@ -255,7 +257,7 @@ export class BackupWriter {
       if (!uploaded.ok) return uploaded;
       round.verified.push(version);
     }
-    this.#uploads.set(part, { stamp, position, wallMs });
+    this.#uploads.set(part, { stamp, position, isPartial: content.value.isPartial === true, wallMs });
     return success(undefined);
   }
 

@@ -15,13 +15,16 @@ export interface OffsetEntry {
   readonly partitions: readonly { readonly index: number; readonly offset: number; readonly metadata: string }[];
 }
 
-/** Encodes the committed offsets of one partition of `__consumer_offsets`. Topics are named by id. */
-export function* offsetEntries(groups: GroupsImage, image: MetadataImage): Iterable<Uint8Array> {
+/** Encodes the committed offsets of one partition of `__consumer_offsets`. Topics are named by id, so unknown ones are skipped. */
+export function* offsetEntries(groups: GroupsImage, image: MetadataImage, onSkipped: () => void): Iterable<Uint8Array> {
   for (const [groupId, group] of groups.entries()) {
     if (group.share !== undefined) yield encodeEntry({ groupId, topicId: '', partitions: [] });
     for (const [topic, offsets] of group.offsets) {
       const topicId = image.topicByName(topic)?.id;
-      if (topicId === undefined) continue;
+      if (topicId === undefined) {
+        onSkipped();
+        continue;
+      }
       const partitions: OffsetEntry['partitions'][number][] = [];
       for (const [index, { offset, metadata }] of offsets) {
         if (offset < 0) continue;
