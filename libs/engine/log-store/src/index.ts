@@ -28,7 +28,7 @@ export type { CorruptRange } from './integrity/corrupt-range';
 export type { DiscardedRange } from './integrity/discard-corrupt';
 export type { CopySource } from './integrity/fetch-copy';
 export type { SegmentScan } from './integrity/log-integrity';
-export { decodeProducerSnapshot } from './checkpoints/producer-snapshot';
+export { decodeProducerSnapshot, encodeProducerSnapshot } from './checkpoints/producer-snapshot';
 export type { UploadBacklog } from './tiering/log-tiering';
 export type { UploadMark, UploadSource } from './tiering/upload-source';
 export type { RemoteMiss, RemoteReader, RemoteSearch, TieredLog } from './remote-reads/remote-reader';

@@ -1,5 +1,5 @@
 import type { ByteReader } from '@milena/bytes';
-import type { AbortedTransaction } from '@milena/log-store';
+import { decodeProducerSnapshot, encodeProducerSnapshot, type AbortedTransaction } from '@milena/log-store';
 import { ZERO_OFFSET, type Offset } from '@milena/model';
 import type { EpochEntry } from '@milena/replication';
 import type { RemoteResult } from '../remote-result';
@@ -134,6 +134,20 @@ export function decodeLinkedSegment(
     check(summary !== undefined, 'it does not describe its segment');
     check(summary.baseOffset < (index.chunks[0]?.endOffset ?? 0), 'its segment has no offsets');
     return linkedSegment(name, { ...index, ...summary }, bytes);
+  });
+}
+
+/** Encodes the untrusted bytes of an index of `source` again for `partition`, without the producers' sequence numbers. */
+export function encodeWithoutSequences(
+  { source, partition }: { readonly source: RemotePartition; readonly partition: RemotePartition },
+  segment: RemoteSegment,
+  bytes: Buffer,
+): RemoteResult<Buffer> {
+  return decodeObject(objectKey(source, segment.name, 'index'), bytes, (reader) => {
+    const { index, summary } = readBody(reader, segment.baseOffset);
+    const producers = decodeProducerSnapshot(index.producerSnapshot).map((entry) => ({ ...entry, batches: [] }));
+    const producerSnapshot = encodeProducerSnapshot(producers);
+    return encodeIndex(partition, segment.name, { ...segment, previous: '', ...summary, ...index, producerSnapshot });
   });
 }
 

@@ -3,7 +3,7 @@ import type { ClusterBackup } from '@milena/cluster-backup';
 import type { MetadataRecord } from '@milena/metadata';
 import { NO_EPOCH, offset, type Failure, type Result } from '@milena/model';
 import { RestoreClusterResponseSchema, type RestoreClusterResponse } from '@milena/proto/admin/backup';
-import { decodeRecords, batchesOf, encodeBatch } from '@milena/record-batch';
+import { decodeRecords, batchesOf, encodeBatch, type NewBatch } from '@milena/record-batch';
 import { loadRecords, type AppendOutcome, type FetchOutcome } from '@milena/replica-manager';
 import { testUuid, TOPIC, type ClusterFixtureOptions } from '@milena/replica-manager/testing';
 import { STORE_URL, TieredFixture } from './tiered-fixture';
@@ -14,6 +14,7 @@ export const WITH_KEY = { 'remote.log.backup.encryption.key': 'secret' };
 const SCHEMAS = { topic: '_schemas', partition: 0 };
 
 type KeyedRecord = readonly [key: string, value: string | null];
+type Producer = Pick<NewBatch, 'producerId' | 'producerEpoch' | 'baseSequence'>;
 type Config = Readonly<Record<string, string>>;
 type RestoreOptions = Partial<Parameters<ClusterBackup['restores']['start']>[0]>;
 
@@ -152,8 +153,13 @@ export class BackupFixture extends TieredFixture {
   }
 
   /** Appends one batch to the first partition of a topic. A null value is a tombstone. */
-  async append(topic: string, records: readonly KeyedRecord[]): Promise<AppendOutcome | undefined> {
+  async append(
+    topic: string,
+    records: readonly KeyedRecord[],
+    producer: Producer = {},
+  ): Promise<AppendOutcome | undefined> {
     const batches = encodeBatch({
+      ...producer,
       baseOffset: offset(0),
       partitionLeaderEpoch: NO_EPOCH,
       timestamp: this.time.clock.wallMs(),

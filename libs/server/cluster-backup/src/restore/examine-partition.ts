@@ -1,11 +1,13 @@
 import { failure, hasRemoteRecords, success, type Result } from '@milena/model';
 import type { CompactedBackup } from '@milena/recovery-points';
-import { listObjects } from '@milena/remote-log';
+import { isObjectLost, type RemoteError } from '@milena/remote-log';
+import { readBackupObject } from '../format/backup-object';
 import { backupSegmentKey } from '../format/point-keys';
 import { storeFailure } from '../store-failure';
 import type { PointLogQuery } from './find-point-log';
 import type { FoundRemoteLog } from './find-remote-log';
 import type { PlannedTopic } from './plan-topics';
+import { checkedRun } from './restore-compacted';
 import type { RestorePass } from './restore-pass';
 
 const NO_OBJECTS =
@@ -46,35 +48,34 @@ export function checkRemoteLog(
   return reported.ok ? success(false) : reported;
 }
 
-/** Returns the backup of a compacted partition up to its first missing segment, and reports such a loss. */
+/** Returns the backup of a compacted partition up to its first missing or corrupt segment, and reports such a loss. */
 export async function checkCompacted(
   pass: RestorePass,
   topic: PlannedTopic,
   backup: CompactedBackup,
 ): Promise<Result<CompactedBackup>> {
-  const { source: store, signal } = pass;
-  const names = backup.segments.map(({ name }) => name).sort();
-  const first = names[0];
-  const last = names.at(-1);
-  if (first === undefined || last === undefined) return success(backup);
-  const listing = await listObjects(
-    { store, signal },
-    backupSegmentKey(backup, ''),
-    first.slice(0, -1),
-    backupSegmentKey(backup, last),
-  );
-  if (!listing.ok) return storeFailure(listing.error);
-  const lostAt = backup.segments.findIndex(
-    ({ name, objectBytes }) => listing.value.get(backupSegmentKey(backup, name)) !== objectBytes,
-  );
-  const lost = backup.segments[lostAt];
-  if (lost === undefined) return success(backup);
+  // The dry run has read every segment, and a restore that allows no loss fails at one that was lost since.
+  if (!pass.isDryRun && !pass.request.allowDataLoss) return success(backup);
+  const { intactCount, error } = await readCompacted(pass, backup);
+  if (error === undefined) return success(backup);
+  if (!isObjectLost(error)) return storeFailure(error);
   // The later segments would have transactions without their beginning, and lack tombstones.
-  const segments = backup.segments.slice(0, lostAt);
+  const segments = backup.segments.slice(0, intactCount);
   const intact = { ...backup, segments, endOffset: segments.at(-1)?.endOffset ?? backup.startOffset };
-  const loss = `The object ${backupSegmentKey(backup, lost.name)} is missing or has the wrong size.`;
-  const reported = reportLoss(pass, { name: `${topic.name}-${backup.partition}`, ...intact }, [loss]);
+  const reported = reportLoss(pass, { name: `${topic.name}-${backup.partition}`, ...intact }, [error.message]);
   return reported.ok ? success(intact) : reported;
+}
+
+/** Downloads and checks the segments of a compacted partition, up to the first one that fails. */
+export async function readCompacted(
+  pass: RestorePass,
+  backup: CompactedBackup,
+): Promise<{ readonly intactCount: number; readonly error?: RemoteError }> {
+  for (const [intactCount, { name }] of backup.segments.entries()) {
+    const read = await readBackupObject(pass, { store: pass.source, key: backupSegmentKey(backup, name) }, checkedRun);
+    if (!read.ok) return { intactCount, error: read.error };
+  }
+  return { intactCount: backup.segments.length };
 }
 
 function reportLoss(

@@ -1,6 +1,9 @@
-import { addToSet, success, type Result, type Uuid } from '@milena/model';
+import { addToSet, REMOTE_LOG_VERSION_STEP, success, type Result, type Uuid } from '@milena/model';
 import type { ObjectPage } from '@milena/platform';
-import { parseObjectKey, partitionPrefix, TOPICS_PREFIX, type RemoteResult } from '@milena/remote-log';
+import { parsePointName } from '@milena/recovery-points';
+import { listObjects, parseObjectKey, partitionPrefix, TOPICS_PREFIX, type RemoteResult } from '@milena/remote-log';
+import type { BackupTopic } from '../format/metadata-entries';
+import type { RecoveryPoint } from '../format/recovery-point';
 import { storeFailure } from '../store-failure';
 import type { RestorePass } from './restore-pass';
 
@@ -23,4 +26,25 @@ export async function listPartitions(
     }
     if (!page.value.hasMore || page.value.objects.length === 0) return success(partitions);
   }
+}
+
+/**
+ * Returns the `listed` partitions of a topic without those that a restore of an earlier state has rolled back. The backup
+ * does not count them, and unlike a partition that was added after the backup, they have no object of its generation.
+ */
+export async function withoutRolledBack(
+  { source, signal }: RestorePass,
+  { topic, point }: { readonly topic: BackupTopic; readonly point: RecoveryPoint | undefined },
+  listed: ReadonlySet<number> = new Set(),
+): Promise<Result<ReadonlySet<number>>> {
+  const versionMin = (parsePointName(point?.name ?? '')?.generation ?? 0) * REMOTE_LOG_VERSION_STEP;
+  const current = new Set(listed);
+  for (const partition of listed) {
+    if (partition < topic.partitionCount) continue;
+    const objects = await listObjects({ store: source, signal }, partitionPrefix({ topicId: topic.id, partition }));
+    if (!objects.ok) return storeFailure(objects.error);
+    if (!objects.value.keys().some((key) => (parseObjectKey(key)?.version ?? -1) >= versionMin))
+      current.delete(partition);
+  }
+  return success(current);
 }

@@ -7,7 +7,7 @@ import { listObjects } from '@milena/remote-log';
 import { TOPIC_DEFAULTS, topicDefaults, type BackupTopic, type MetadataBackup } from '../format/metadata-entries';
 import { PURGED_PREFIX } from '../format/point-keys';
 import { storeFailure } from '../store-failure';
-import { listPartitions } from './list-partitions';
+import { listPartitions, withoutRolledBack } from './list-partitions';
 import type { TopicsBackup } from './load-backup';
 import type { RestorePass } from './restore-pass';
 import { namesText } from './restore-report';
@@ -51,7 +51,7 @@ export class TopicPlanner {
   }
 
   /** `listed` has the indexes of the partitions with objects below `topics/`. */
-  plan(topic: BackupTopic, listed: ReadonlySet<number> = new Set()): PlannedTopic {
+  plan(topic: BackupTopic, listed: ReadonlySet<number>): PlannedTopic {
     const { request } = this.pass;
     const configs = restorableConfig(this.backup.metadata.config({ type: 'TOPIC', name: topic.name }));
     configs.delete(RESTORING_KEY);
@@ -114,8 +114,10 @@ export async function planTopics(pass: RestorePass, backup: TopicsBackup): Promi
   for (const topic of backup.metadata.topics.values()) {
     if (slicer.isDue()) await slicer.pause();
     if (isInternalTopic(topic.name) || topic.name === pass.config.server.string('schema.registry.topic')) continue;
+    const listed = await withoutRolledBack(pass, { ...backup, topic }, withObjects.value.get(topic.id));
+    if (!listed.ok) return listed;
     if (markers.value.has(PURGED_PREFIX + topic.id)) purged.push(topic.name);
-    else topics.push(planner.plan(topic, withObjects.value.get(topic.id)));
+    else topics.push(planner.plan(topic, listed.value));
   }
   if (!pass.request.verify) {
     planner.warn();

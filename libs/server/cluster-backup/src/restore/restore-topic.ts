@@ -8,7 +8,7 @@ import { MetadataBackup, type BackupTopic } from '../format/metadata-entries';
 import { pointTimeMs, pointTimeText } from '../format/point-keys';
 import type { KnownTopic, PointCatalog } from '../points/point-catalog';
 import { storeFailure } from '../store-failure';
-import { listPartitions } from './list-partitions';
+import { listPartitions, withoutRolledBack } from './list-partitions';
 import { keysOf, loadPoint, readNewest, type TopicsBackup } from './load-backup';
 import { TopicPlanner } from './plan-topics';
 import type { RestorePass } from './restore-pass';
@@ -36,10 +36,11 @@ export async function restoreTopic(dryRun: RestorePass, catalog: PointCatalog): 
   const found = refreshed.ok ? await findTopic(dryRun, catalog) : refreshed;
   if (!found.ok) return found;
   const backup = found.value;
-  const listed = await listPartitions(dryRun, topicPrefix(backup.topic.id));
+  const all = await listPartitions(dryRun, topicPrefix(backup.topic.id));
+  const listed = all.ok ? await withoutRolledBack(dryRun, backup, all.value.get(backup.topic.id)) : all;
   if (!listed.ok) return listed;
   const planner = new TopicPlanner(dryRun, backup);
-  const planned = planner.plan(backup.topic, listed.value.get(backup.topic.id));
+  const planned = planner.plan(backup.topic, listed.value);
   if (planned.kind === 'empty')
     return failure('POLICY_VIOLATION', `The backup did not protect topic '${request.topic}' at that time.`);
   planner.warn();

@@ -109,13 +109,16 @@ export class TopicRestorer {
     const exhausted = found.find(({ leaderEpoch }) => leaderEpoch + EPOCH_STEP > EPOCH_MAX);
     if (exhausted !== undefined)
       return failure('POLICY_VIOLATION', `The leader epochs of topic '${exhausted.topic.name}' are exhausted.`);
+    // Offsets belong to a name, so they must not be committed if a client has created that topic during the copy.
+    const isCreatable = pass.isDryRun || pass.request.topic === '' ? examined : await this.#create(found, true);
+    if (!isCreatable.ok) return isCreatable;
     const committed = await this.offsets.restore(
       found.map(({ topic, remoteLogs, compacted }) => ({
         topic,
         ranges: topic.kind === 'compacted' ? compacted : remoteLogs,
       })),
     );
-    const factors = committed.ok ? await this.#create(found) : committed;
+    const factors = committed.ok ? await this.#create(found, pass.isDryRun) : committed;
     if (!factors.ok) return factors;
     for (const [index, each] of found.entries()) {
       const isFilled = pass.isDryRun || each.topic.kind !== 'compacted';
@@ -127,8 +130,7 @@ export class TopicRestorer {
   }
 
   /** Returns the replication factors. */
-  async #create(found: readonly FoundTopic[]): Promise<Result<readonly number[]>> {
-    const { isDryRun, request } = this.pass;
+  async #create(found: readonly FoundTopic[], validateOnly: boolean): Promise<Result<readonly number[]>> {
     const topics = found.map(({ topic, leaderEpoch, remoteLogs }) => ({
       name: topic.name,
       topicId: topic.id,
@@ -138,11 +140,11 @@ export class TopicRestorer {
       configs: topic.kind === 'compacted' ? new Map(topic.configs).set(RESTORING_KEY, 'true') : topic.configs,
       remoteLogs,
     }));
-    this.hasCreated = true;
+    this.hasCreated ||= !validateOnly;
     const response = await change(this.pass, restoreTopicsRpc, {
       topics,
-      hasNewIds: request.topic !== '',
-      validateOnly: isDryRun,
+      hasNewIds: this.pass.request.topic !== '',
+      validateOnly,
     });
     return response.ok ? response.value.result : response;
   }

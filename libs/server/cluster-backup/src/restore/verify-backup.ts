@@ -1,24 +1,22 @@
 import { failure, hasRemoteRecords, invariant, success, type Result } from '@milena/model';
 import { forEachConcurrently } from '@milena/platform';
-import { partitionKey, type CompactedBackup } from '@milena/recovery-points';
+import { partitionKey } from '@milena/recovery-points';
 import { hasSegments, isObjectLost, readIndex, verifySegment, type RemoteResult } from '@milena/remote-log';
-import { readBackupObject } from '../format/backup-object';
-import { backupSegmentKey, POINTS_PREFIX } from '../format/point-keys';
+import { POINTS_PREFIX } from '../format/point-keys';
 import { completePoint, type PointCatalog } from '../points/point-catalog';
 import { storeFailure } from '../store-failure';
-import { checkRemoteLog, logQuery } from './examine-partition';
+import { checkRemoteLog, logQuery, readCompacted } from './examine-partition';
 import { findPointLog } from './find-point-log';
 import { loadBackup } from './load-backup';
 import { planTopics, type PlannedTopic } from './plan-topics';
-import { checkedRun } from './restore-compacted';
 import type { RestorePass } from './restore-pass';
 import { backupSummary } from './restore-summary';
 
 const CONCURRENT_PARTITIONS = 8;
 
 /**
- * Checks that the cluster's own newest recovery point can be restored, with the steps of a restore's dry run. It also
- * downloads the backup segments and, on request, the remote segments. After the summary, it fails if it has found a loss.
+ * Checks that the cluster's own newest recovery point can be restored, with the steps of a restore's dry run. On request,
+ * it also downloads the remote segments. After the summary, it fails if it has found a loss.
  */
 export async function verifyBackup(pass: RestorePass, catalog: PointCatalog): Promise<Result<void>> {
   const { report } = pass;
@@ -44,16 +42,13 @@ export async function verifyBackup(pass: RestorePass, catalog: PointCatalog): Pr
     report.progress('Verifying partitions', doneCount++, partitions.length);
     const stored = topic.backups.get(index);
     const isCompacted = stored?.kind === 'compacted';
-    const outcome = isCompacted
-      ? await verifyCompacted(pass, stored)
-      : await verifyTiered(pass, topic, index, expected);
-    if (outcome.ok || !exists(topic)) return success(undefined);
-    if (!isObjectLost(outcome.error)) return storeFailure(outcome.error);
+    const outcome = isCompacted ? await readCompacted(pass, stored) : await verifyTiered(pass, topic, index, expected);
+    const error = 'error' in outcome ? outcome.error : undefined;
+    if (error === undefined || !exists(topic)) return success(undefined);
+    if (!isObjectLost(error)) return storeFailure(error);
     if (isCompacted) catalog.broken.add(partitionKey(stored));
     const remedy = isCompacted ? ' The next recovery point uploads the partition again.' : '';
-    return success(
-      report.warn(`Partition ${topic.name}-${index}: ${outcome.error.message}${remedy}`, { dataLoss: true }),
-    );
+    return success(report.warn(`Partition ${topic.name}-${index}: ${error.message}${remedy}`, { dataLoss: true }));
   });
   if (!verified.ok) return verified;
   const unprotected = topics.value.filter(({ kind }) => kind === 'empty').map(({ name }) => name);
@@ -61,14 +56,6 @@ export async function verifyBackup(pass: RestorePass, catalog: PointCatalog): Pr
   report.add({ case: 'summary', value: { ...backupSummary(pass, backup.value), topicCount: topics.value.length } });
   if (report.dataLossCount === 0) return success(undefined);
   return failure('CORRUPT_MESSAGE', 'Objects of the backup are missing or corrupt; see the warnings.');
-}
-
-async function verifyCompacted(pass: RestorePass, backup: CompactedBackup): Promise<RemoteResult<void>> {
-  for (const { name } of backup.segments) {
-    const read = await readBackupObject(pass, { store: pass.source, key: backupSegmentKey(backup, name) }, checkedRun);
-    if (!read.ok) return read;
-  }
-  return { ok: true, value: undefined };
 }
 
 /** `pointName` is the newest point when the verification began. After the next one, garbage of this one may be deleted. */

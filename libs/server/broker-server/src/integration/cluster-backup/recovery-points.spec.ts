@@ -313,6 +313,8 @@ describe('a compacted topic', () => {
     await source.append(TOPIC.name, [['a', '1']]);
     await source.makePoint();
     const cluster = await source.successor({ 'remote.log.storage.url': COPY_URL });
+    // The dry run reads the segment once.
+    cluster.objectService.inject({ operation: 'get', keyIncludes: 'compacted/', times: 1 });
     cluster.objectService.inject({ operation: 'get', keyIncludes: 'compacted/', fault: 'denied' });
     expect((await cluster.restore()).error?.message).toContain('compacted/');
     expect(await cluster.append(TOPIC.name, [['b', '1']])).toMatchObject({ error: 'KAFKA_STORAGE_ERROR' });

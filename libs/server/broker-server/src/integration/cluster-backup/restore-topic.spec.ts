@@ -1,3 +1,4 @@
+import { producerId } from '@milena/model';
 import { testUuid, TOPIC } from '@milena/replica-manager/testing';
 import { BACKUP_INTERVAL_MS, BackupFixture } from '../../testing/backup-fixture';
 import { DELETE_DELAY_MS, STORE_URL } from '../../testing/tiered-fixture';
@@ -119,6 +120,62 @@ describe('the restore of one topic', () => {
       losses: [],
       warnings: expect.stringContaining('not restored: table'),
     });
+  });
+
+  it('is not left out of a restore if a cold backup has brought it back after a purge', async () => {
+    const source = await runningCluster();
+    source.objectService.objects.set(`${STORE_URL}/backup/purged/${TABLE_ID}`, Buffer.alloc(0));
+    await source.makePoint();
+    await source.time.advance(1_000);
+    const cluster = await source.successor();
+    await cluster.restore({ takeOver: true });
+    expect(await cluster.records('table')).toEqual(['0 k=a']);
+  });
+
+  it('leaves no offsets on a topic that a client creates while the objects are copied', async () => {
+    const cluster = await runningCluster();
+    await deleteTopics(cluster);
+    cluster.objectService.inject({ operation: 'put', keyIncludes: '.manifest', latencyMs: 5_000 });
+    cluster.time.timers.after(3_000, () =>
+      cluster.log.append([{ type: 'TopicRecord', name: TOPIC.name, topicId: testUuid(71) }]),
+    );
+    expect((await cluster.restore({ topic: TOPIC.name })).error?.code).toBe('TOPIC_ALREADY_EXISTS');
+    expect(await cluster.committed('billing')).toBeUndefined();
+  });
+
+  it('has its offsets in the next point, although an upload saw them before the topic', async () => {
+    const source = await runningCluster();
+    const { groups } = source.broker(1).server.context;
+    const partitions = [{ partition: 0, offset: 0, leaderEpoch: -1, metadata: 'restored' }];
+    await source.time.resolve(groups.commitWithoutMember('audit', [{ topic: 'later', partitions }]));
+    await source.makePoint();
+    await source.createPlainTopic('later', 71, { 'cleanup.policy': 'compact' });
+    await source.makePoint();
+    const cluster = await source.successor();
+    await cluster.restore({ takeOver: true });
+    expect(await cluster.committed('audit')).toMatchObject({ metadata: 'restored' });
+  });
+
+  it.each([TOPIC.name, 'table'])(
+    "does not take a producer's first batch for a copy of %s for a duplicate",
+    async (topic) => {
+      const cluster = await runningCluster();
+      const first = { producerId: producerId(7), producerEpoch: 0, baseSequence: 0 };
+      await cluster.append(topic, [['k', 'old']], first);
+      await cluster.makePoint();
+      await cluster.restore({ topic, newTopic: 'copy' });
+      for (let attempt = 0; attempt < 2; attempt += 1) await cluster.append('copy', [['k', 'new']], first);
+      expect((await cluster.records('copy')).slice(-2).map((record) => record.slice(2))).toEqual(['k=old', 'k=new']);
+    },
+  );
+
+  it('finds a corrupt backup segment in the dry run', async () => {
+    const cluster = await runningCluster();
+    await deleteTopics(cluster);
+    for (const key of keysOf(cluster, TABLE_ID)) cluster.objectService.corrupt(`${STORE_URL}/${key}`);
+    expect((await cluster.restore({ topic: 'table', validateOnly: true })).losses).toHaveLength(1);
+    expect((await cluster.restore({ topic: 'table' })).error).toBeDefined();
+    expect(cluster.log.image.topicByName('table')).toBeUndefined();
   });
 
   it('names an earlier deleted topic of the same name', async () => {

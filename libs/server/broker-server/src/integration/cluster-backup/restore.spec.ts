@@ -211,6 +211,17 @@ describe('a restore', () => {
     expect(third.partition.leaderEpoch).toBe(2_000_000);
   });
 
+  it('does not bring back a partition that an earlier restore has rolled back', async () => {
+    const source = await sourceCluster();
+    const second = await source.successor();
+    await second.restore(TAKE_OVER);
+    for (const [url, bytes] of objectsBelow(source, `${STORE_URL}/topics/${TOPIC.id}/0`))
+      second.objectService.objects.set(url.replace(`${TOPIC.id}/0/`, `${TOPIC.id}/3/`), bytes);
+    await second.makePoint();
+    const { topics } = await (await second.successor()).restore({ ...TAKE_OVER, validateOnly: true });
+    expect(topics.map(({ partitionCount }) => partitionCount)).toEqual([1]);
+  });
+
   it("ignores a former owner's late manifest, although the cluster that took over has uploaded nothing", async () => {
     const source = await sourceCluster();
     const second = await source.successor();
