@@ -7,9 +7,9 @@ import {
   type MetadataRecord,
   type PartitionState,
 } from '@milena/metadata';
-import { isSameList, meetsMinIsr, NO_NODE } from '@milena/model';
+import { isSameList, NO_NODE } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
-import { neededForMachines } from '../partitions/needed-for-machines';
+import { neededReplicas } from '../partitions/needed-replicas';
 import { partitionChange, type PartitionTarget } from '../partitions/partition-change';
 import { partitionRules, type PartitionRules } from '../partitions/partition-rules';
 import {
@@ -91,11 +91,13 @@ export class MoveBatch {
   revert(move: BalanceMove): boolean {
     const live = this.#live(move);
     if (this.follow(move) || live === undefined) return true;
-    if (dependsOn(live, live.state.addingReplicas)) return false;
-    const { replicas, isr } = cancelledReassignment(live.state);
+    const { state, rules } = live;
+    const cancelled = cancelledReassignment(state);
+    if (neededReplicas(state, cancelled, rules).length > 0) return false;
+    const { replicas } = cancelled;
     // The reassignment has reordered the replicas, so restore the preferred leader as well.
     const ordered = [...move.from.filter((id) => replicas.includes(id)), ...without(replicas, move.from)];
-    this.#change(live, { replicas: ordered, isr, addingReplicas: [], removingReplicas: [] }, 'ONLINE');
+    this.#change(live, { ...cancelled, replicas: ordered, isr: without(state.isr, state.addingReplicas) }, 'ONLINE');
     return true;
   }
 
@@ -111,11 +113,11 @@ export class MoveBatch {
     if (down !== undefined) return `partition ${name} waits for broker ${down}; restart or decommission that broker`;
     const lagging = without(awaited, assignment.addingReplicas).find((id) => !state.isr.includes(id));
     if (lagging !== undefined) return `partition ${name} waits for its replica on broker ${lagging} to catch up`;
-    // An ELR member on a decommissioning broker may never return, and the leader has all of its committed records.
-    const dropped = without(state.addingReplicas, move.to).filter(
-      (id) => state.isr.includes(id) || this.#image.brokerMode(id)?.mode !== 'DECOMMISSIONING',
-    );
-    return dependsOn(live, dropped) ? `partition ${name} waits for another reassignment` : undefined;
+    // A decommissioning broker may never return, like an unregistered one.
+    const isRegistered = (id: number): boolean =>
+      rules.isRegistered(id) && this.#image.brokerMode(id)?.mode !== 'DECOMMISSIONING';
+    const needed = neededReplicas(state, assignment, { ...rules, isRegistered }).join();
+    return needed === '' ? undefined : `partition ${name} needs broker(s) ${needed} until more replicas are in sync`;
   }
 
   #complete(live: LiveMove, target: PartitionTarget): void {
@@ -152,17 +154,4 @@ export class MoveBatch {
     if (topic === undefined || state === undefined) return undefined;
     return { move, name: `${topic.name}-${move.partition}`, state, rules: this.#rulesOf(topic.name) };
   }
-}
-
-/**
- * Whether one of the replicas has all committed records, and the ISR would be below min.insync.replicas without them; or one
- * of them may have the only copy on another machine.
- */
-function dependsOn({ state, rules }: LiveMove, replicas: readonly number[]): boolean {
-  if (neededForMachines(state, replicas, rules).length > 0) return true;
-  const complete = [...state.isr, ...state.elr, ...state.lastKnownElr];
-  const remaining = { ...state, isr: without(state.isr, replicas), replicas: without(state.replicas, replicas) };
-  return (
-    replicas.some((id) => complete.includes(id)) && !meetsMinIsr(remaining, rules.minInsyncReplicas, rules.machineOf)
-  );
 }

@@ -46,13 +46,26 @@ describe('alterPartitionReassignments', () => {
   });
 
   it.each([
-    ['is in sync beside one who stays', { leader: 1, isr: [1, 3] }, 'NONE'],
+    ['is in sync beside two that stay', { leader: 1, isr: [1, 2, 3] }, 'NONE'],
+    ['is in sync beside only one that stays', { leader: 1, isr: [1, 3] }, 'INVALID_REPLICA_ASSIGNMENT'],
+    ['is eligible beside the only in-sync replica', { leader: 1, isr: [1], elr: [3] }, 'INVALID_REPLICA_ASSIGNMENT'],
+    ['has not caught up', { leader: 1, isr: [1] }, 'NONE'],
+    ['is in sync beside the only original replica', { replicas: [1, 3], leader: 1, isr: [1, 3] }, 'NONE'],
     ['alone is eligible', { elr: [3], lastKnownElr: [1] }, 'INVALID_REPLICA_ASSIGNMENT'],
     ['led last, and no replica is eligible', { lastKnownElr: [3] }, 'INVALID_REPLICA_ASSIGNMENT'],
     ['is known to have no more than the others', {}, 'NONE'],
   ])('validates a cancellation that removes a replica which %s', (_name, state, error) => {
     const adding = { leader: NO_NODE, isr: [], addingReplicas: [3], ...state };
     expect(reassign(adding, [{ partition: 0, target: undefined }]).errors).toEqual([error]);
+  });
+
+  it.each([
+    ['drops it', [1, 2], 'INVALID_REPLICA_ASSIGNMENT'],
+    ['would complete at once and leave it alone in the ISR', [3, 2], 'INVALID_REPLICA_ASSIGNMENT'],
+    ['keeps both in-sync replicas', [3, 1], 'NONE'],
+  ])('validates a target that replaces a reassignment with an in-sync new replica, and %s', (_name, target, error) => {
+    const moving = { replicas: [3, 4, 1, 2], isr: [1, 3], addingReplicas: [3, 4], removingReplicas: [1, 2] };
+    expect(reassign(moving, [{ partition: 0, target }]).errors).toEqual([error]);
   });
 });
 

@@ -11,10 +11,16 @@ import {
   type PartitionOutcomes,
 } from './decision-part';
 import { endedThrottleRecords } from './ended-throttle-records';
-import { neededForMachines } from './needed-for-machines';
-import { partitionChange, type PartitionTarget } from './partition-change';
+import { neededReplicas } from './needed-replicas';
+import { partitionChange } from './partition-change';
 import { partitionRules, type PartitionRules } from './partition-rules';
-import { cancelledReassignment, isReassigning, reassignmentTo, targetReplicas, without } from './reassignment';
+import {
+  cancelledReassignment,
+  isReassigning,
+  reassignmentTo,
+  targetReplicas,
+  type PartitionAssignment,
+} from './reassignment';
 import { resumedThrottleRecords } from './resumed-throttle-records';
 
 /** Maximum number of partitions changed per request. */
@@ -115,9 +121,7 @@ function changeOf(
     replicaListError(image, { partition, brokerIds: target }, before.replicas) ??
     (allowReplicationFactorChange ? undefined : replicationFactorError(before, target));
   if (rejection !== undefined) return { ok: false, error: rejection };
-  const assignment = reassignmentTo(before, target);
-  const isr = before.isr.filter((id) => assignment.replicas.includes(id));
-  return changed(change, { ...assignment, isr });
+  return changed(change, reassignmentTo(before, target));
 }
 
 function replicationFactorError(before: PartitionState, target: readonly number[]): Failure | undefined {
@@ -138,38 +142,21 @@ function cancellation(change: Change): Result<PartitionChangeRecord | undefined>
   const { before } = change;
   if (!isReassigning(before))
     return failure('NO_REASSIGNMENT_IN_PROGRESS', 'no reassignment is in progress for the partition');
-  return changed(change, { ...cancelledReassignment(before), addingReplicas: [], removingReplicas: [] });
+  return changed(change, cancelledReassignment(before));
 }
 
-/**
- * The partition change record. Fails if it would remove every replica that has all committed records, unless an unclean
- * election among the remaining replicas is possible. Also fails if it would remove a replica that may have the only copy
- * on another machine.
- */
+/** The partition change record. Fails if it would drop one of the `neededReplicas`. */
 function changed(
   { topicId, partition, before, rules }: Change,
-  target: PartitionTarget & { readonly isr: readonly number[]; readonly replicas: readonly number[] },
+  assignment: PartitionAssignment,
 ): Result<PartitionChangeRecord | undefined> {
-  const complete = completeReplicas(before);
-  const losesAll = complete.length > 0 && !complete.some((id) => target.replicas.includes(id));
-  if (losesAll && !(rules.uncleanAllowed && target.replicas.some((id) => rules.isActive(id)))) {
-    return failure(
-      'INVALID_REPLICA_ASSIGNMENT',
-      `only brokers ${complete.join()} have all committed records; removing them would require an unclean leader election`,
-    );
-  }
-  const needed = neededForMachines(before, without(before.replicas, target.replicas), rules).join();
+  const needed = neededReplicas(before, assignment, rules).join();
   if (needed !== '') {
     return failure(
       'INVALID_REPLICA_ASSIGNMENT',
-      `without brokers ${needed}, the committed records may be on too few machines for min.insync.replicas; keep those brokers in the target until a replica on another machine is in sync`,
+      `without broker(s) ${needed}, too few in-sync replicas would remain; retry when more replicas are in sync, or keep those brokers in the target`,
     );
   }
+  const target = { ...assignment, isr: before.isr.filter((id) => assignment.replicas.includes(id)) };
   return success(partitionChange({ topicId, partitionId: partition, before, target, rules }));
-}
-
-/** The replicas that have every committed record: the ISR, else the ELR, else the last known ELR (KIP-966). */
-function completeReplicas({ isr, elr, lastKnownElr }: PartitionState): readonly number[] {
-  if (isr.length > 0) return isr;
-  return elr.length > 0 ? elr : lastKnownElr;
 }

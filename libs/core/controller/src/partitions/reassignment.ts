@@ -6,7 +6,7 @@ import type { PartitionState } from '@milena/metadata';
  */
 export type PartitionAssignment = Pick<PartitionState, 'replicas' | 'addingReplicas' | 'removingReplicas'>;
 
-/** The replicas and ISR of a partition after its reassignment has completed or been cancelled. */
+/** The replicas and ISR of a partition after its reassignment has completed. */
 export interface EndedReassignment {
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
@@ -58,12 +58,9 @@ export function completedReassignment(
   return isComplete ? { replicas, isr: without(isr, assignment.removingReplicas) } : undefined;
 }
 
-/**
- * The replicas and ISR after cancelling the reassignment: adding replicas are dropped, removing replicas stay. The ISR
- * is empty if all its members were adding replicas; no remaining replica then has all committed records.
- */
-export function cancelledReassignment({ addingReplicas, ...state }: PartitionState): EndedReassignment {
-  return { replicas: without(state.replicas, addingReplicas), isr: without(state.isr, addingReplicas) };
+/** The assignment after cancelling the reassignment: adding replicas are dropped, removing replicas stay. */
+export function cancelledReassignment({ replicas, addingReplicas }: PartitionAssignment): PartitionAssignment {
+  return { replicas: without(replicas, addingReplicas), addingReplicas: [], removingReplicas: [] };
 }
 
 /** The `ids` that are not in `taken`, in their original order. */

@@ -76,10 +76,8 @@ export class SingleLosses {
     if (victim !== undefined && (newest.broker(victim.nodeId)?.epoch ?? -1) <= victim.epoch) return false;
     const others = brokers.filter((broker) => broker.nodeId !== nodeId && broker.machine.isRunning);
     for (const topic of newest.topics()) {
-      for (const { isr, addingReplicas } of topic.partitions()) {
-        // An adding replica does not count: an operator may cancel the reassignment at any time, which deletes its
-        // copy.
-        if (!others.some((other) => isr.includes(other.nodeId) && !addingReplicas.includes(other.nodeId))) return false;
+      for (const { isr } of topic.partitions()) {
+        if (!others.some((other) => isr.includes(other.nodeId))) return false;
       }
     }
     return true;
