@@ -5,7 +5,9 @@ export const BALANCING_BUGS: PatchedBug[] = [
   {
     bug: 'balancing: moves in flight are not counted',
     profile: 'balancing',
-    patches: [{ file: 'move-batch.ts', find: 'image.startedMoves.size', replace: '0' }],
+    patches: [
+      { file: 'balance-run.ts', find: 'unfinished.length + batch.startedCount', replace: 'batch.startedCount' },
+    ],
   },
   {
     bug: 'balancing: a broker is unregistered when it leads nothing',

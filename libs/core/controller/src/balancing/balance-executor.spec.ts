@@ -76,3 +76,44 @@ describe('a plan of several batches', () => {
     expect(loaded.startedMoves.toObject()).toEqual(scenario.image.startedMoves.toObject());
   });
 });
+
+describe('a started move that cannot continue', () => {
+  /** Fills all slots with moves from broker 1 to 3. Twice as many moves from broker 2 to 4 are pending. */
+  function started(concurrentMovesMax: number) {
+    const sources = [1, 2, 2].flatMap((id) => Array<number>(concurrentMovesMax).fill(id));
+    const { scenario, topicId } = clusterWith(sources.map((id) => ({ replicas: [id], isr: [id], leader: id })));
+    scenario.start(4);
+    const moves = sources.map((id, partition) => ({ topicId, partition, from: [id], to: [id + 2], bytes: 0 }));
+    const request = { ...REQUEST_DEFAULTS, concurrentMovesMax, throttleBytesPerSecond: 0, balanceId: idNamed('b'), moves };
+    const context = { defaults: scenario.defaults, nowMs: 0, wallMs: 1, newId: () => idNamed('c') };
+    scenario.commit(startBalance(scenario.image, request, context));
+    const executor = new BalanceExecutor();
+    const run = (): number => {
+      for (let count = 0; count < 5; count++) scenario.append(executor.step(scenario.image, context));
+      return scenario.image.startedMoves.size;
+    };
+    scenario.fence(2);
+    expect(run()).toBe(concurrentMovesMax);
+    scenario.heartbeat(2);
+    return { scenario, run };
+  }
+
+  it.each([
+    ['its partition is offline', 1],
+    ['the broker of its new replica is down', 3],
+  ])('leaves its slot to another move while %s', (_name, downId) => {
+    const { scenario, run } = started(2);
+    expect(run()).toBe(2);
+    scenario.fence(downId);
+    expect(run()).toBe(4);
+    scenario.heartbeat(downId);
+    scenario.proposeIsr('t', 0, [1, 3]);
+    expect(run()).toBe(3);
+  });
+
+  it('still counts towards the upper bound of all moves in flight', () => {
+    const { scenario, run } = started(600);
+    scenario.fence(3);
+    expect(run()).toBe(1_000);
+  });
+});

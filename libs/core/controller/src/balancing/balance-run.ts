@@ -1,6 +1,7 @@
 import type { Balance, BalanceMove, MetadataImage, MetadataRecord } from '@milena/metadata';
 import type { Uuid } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
+import { CONCURRENT_MOVES_MAX } from './balancing-request-errors';
 import { decommissionLimits } from './decommission-limits';
 import { MoveBatch } from './move-batch';
 import { UnderReplicationScan } from './under-replication-scan';
@@ -20,13 +21,17 @@ export class BalanceRun {
     const limits = (before.reason === 'DECOMMISSION' ? decommissionLimits(image, defaults) : undefined) ?? {};
     const batch = new MoveBatch(image, { ...before, ...limits }, defaults);
     const unfinished = [...image.startedMoves.values()].filter((move) => !batch.follow(move));
+    const obstacles = unfinished.flatMap((move) => batch.obstacle(move) ?? []);
+    // A move that waits, as for an offline partition, leaves its slot to another one.
+    const slots = Math.min(batch.balance.concurrentMovesMax + obstacles.length, CONCURRENT_MOVES_MAX);
     const scanned = this.#scan.step(image);
     const isPaused = scanned === undefined || scanned.laggingBroker !== undefined;
-    const hasSlot = (): boolean => batch.inFlight < batch.balance.concurrentMovesMax;
+    const hasSlot = (): boolean => unfinished.length + batch.startedCount < slots;
     for (const move of this.#nextPending(image, hasSlot)) batch.start(move, { isPaused });
     const { balance, records } = batch;
     const isComplete = balance.completedMoves + balance.skippedMoves >= balance.totalMoves;
-    const detail = records.length > 0 ? '' : stallOf(image, batch, unfinished, scanned?.laggingBroker);
+    const isProgressing = records.length > 0 || obstacles.length < unfinished.length;
+    const detail = isProgressing ? '' : (obstacles[0] ?? stallOf(image, batch, scanned?.laggingBroker));
     const isSame =
       records.length === 0 &&
       detail === before.detail &&
@@ -51,17 +56,10 @@ export class BalanceRun {
   }
 }
 
-/** Why a step changed nothing; empty if the moves in flight are just copying. The text stays the same while its cause does. */
-function stallOf(
-  image: MetadataImage,
-  batch: MoveBatch,
-  inFlight: readonly BalanceMove[],
-  laggingBroker: number | undefined,
-): string {
-  const obstacles = inFlight.map((move) => batch.obstacle(move));
-  if (obstacles.includes(undefined)) return '';
+/** Why no pending move starts; empty if there is none. The text stays the same while its cause does. */
+function stallOf(image: MetadataImage, batch: MoveBatch, laggingBroker: number | undefined): string {
   const [pending] = image.pendingMoves.values();
-  if (obstacles[0] !== undefined || pending === undefined) return obstacles[0] ?? '';
+  if (pending === undefined) return '';
   if (laggingBroker === undefined) return batch.obstacle(pending) ?? '';
   return `paused while broker ${laggingBroker} has replicas that are catching up`;
 }

@@ -2,8 +2,8 @@ import type { MetadataImage, MoveLimits } from '@milena/metadata';
 import { failure, type Result } from '@milena/model';
 import { isStoredInZookeeper } from '../cluster/feature-levels';
 
-/** Upper bound of `concurrentMovesMax`, because the changes to all moves in flight form one batch. */
-const CONCURRENT_MOVES_MAX = 1_000;
+/** Upper bound of the moves in flight, including those that wait, because the changes to all of them form one batch. */
+export const CONCURRENT_MOVES_MAX = 1_000;
 
 /** UNSUPPORTED_VERSION if the cluster cannot store broker modes and balances; undefined if it can. */
 export function unsupportedError(image: MetadataImage): Result<never> | undefined {

@@ -35,8 +35,8 @@ export class MoveBatch {
   readonly records: MetadataRecord[] = [];
   /** The balance with its progress after `records`. */
   balance: Balance;
-  /** The number of moves in flight after `records`. */
-  inFlight: number;
+  /** The number of moves that `records` start. */
+  startedCount = 0;
   readonly #image: MetadataImage;
   readonly #allowsSharedMachines: boolean;
   readonly #rulesOf: (topic: string) => PartitionRules;
@@ -46,7 +46,6 @@ export class MoveBatch {
     this.#allowsSharedMachines = defaults.allowsSharedMachines;
     this.#rulesOf = partitionRules(image, defaults);
     this.balance = balance;
-    this.inFlight = image.startedMoves.size;
   }
 
   /**
@@ -57,7 +56,6 @@ export class MoveBatch {
     const live = this.#live(move);
     const isOwn = live !== undefined && isSameList(targetReplicas(live.state), move.to);
     if (isOwn && isReassigning(live.state)) return false;
-    this.inFlight -= 1;
     if (isOwn) this.#complete(live, {});
     else this.#skip(move);
     return true;
@@ -81,7 +79,7 @@ export class MoveBatch {
     if (awaitedReplicas(assignment).every((id) => state.isr.includes(id))) return this.#complete(live, target);
     this.#change(live, target, 'ONLINE');
     this.records.push({ type: 'BalanceMoveRecord', move, state: 'STARTED' });
-    this.inFlight += 1;
+    this.startedCount += 1;
   }
 
   /**
@@ -101,7 +99,7 @@ export class MoveBatch {
     return true;
   }
 
-  /** Why a move could not complete now, as a sentence; undefined if it could. Such a move would only occupy a slot. */
+  /** Why a move could not complete now, as a sentence; undefined if it could. */
   obstacle(move: BalanceMove): string | undefined {
     const live = this.#live(move);
     if (live === undefined) return undefined;

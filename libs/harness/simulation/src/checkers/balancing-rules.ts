@@ -1,4 +1,12 @@
-import { emptyImage, isActiveBroker, moveKey, type MetadataImage, type MetadataRecord } from '@milena/metadata';
+import {
+  emptyImage,
+  isActiveBroker,
+  moveKey,
+  type MetadataImage,
+  type MetadataRecord,
+  type PartitionState,
+} from '@milena/metadata';
+import { NO_NODE } from '@milena/model';
 import type { World } from '../world';
 
 /** Checks B1 to B6, the rules of balances, maintenance and decommissions, on each committed batch. */
@@ -12,10 +20,10 @@ export class BalancingRules {
   committed(records: readonly MetadataRecord[], after: MetadataImage): void {
     const before = this.#before;
     this.#before = after;
-    if (after.balance?.id !== before.balance?.id) this.#leftovers = new Set(reassigning(before));
-    const moving = reassigning(after).filter((key) => !this.#leftovers.has(key)).length;
-    const bound = after.balance?.concurrentMovesMax ?? 0;
-    if (moving > bound) this.world.report('B1 bounded moves', `${moving} partitions move, but the bound is ${bound}`);
+    if (after.balance?.id !== before.balance?.id) this.#leftovers = new Set(reassigning(before, () => true));
+    if (records.some((record) => record.type === 'BalanceMoveRecord' && record.state === 'STARTED')) {
+      this.#checkBound(after);
+    }
     for (const record of records) this.#checkRecord(record, before, after);
   }
 
@@ -34,6 +42,15 @@ export class BalancingRules {
         this.world.report('B7 balanced', `replicas ${replicas.join()} of ${topic.name} share a rack`);
       }
     }
+  }
+
+  /** Checks B1 when a move starts. Moves that wait for a broker do not count, and continue when it is back. */
+  #checkBound(image: MetadataImage): void {
+    const canCopy = ({ leader, addingReplicas }: PartitionState): boolean =>
+      leader !== NO_NODE && addingReplicas.every((id) => isActiveBroker(image.broker(id)));
+    const moving = reassigning(image, canCopy).filter((key) => !this.#leftovers.has(key)).length;
+    const bound = image.balance?.concurrentMovesMax ?? 0;
+    if (moving > bound) this.world.report('B1 bounded moves', `${moving} partitions move, but the bound is ${bound}`);
   }
 
   #checkRecord(record: MetadataRecord, before: MetadataImage, after: MetadataImage): void {
@@ -82,10 +99,10 @@ function rackCount(image: MetadataImage, replicas: readonly number[]): number {
   return new Set(replicas.map((id) => image.broker(id)?.rack)).size;
 }
 
-function reassigning(image: MetadataImage): readonly string[] {
+function reassigning(image: MetadataImage, selects: (state: PartitionState) => boolean): readonly string[] {
   return [...image.topics()].flatMap((topic) =>
-    [...topic.partitions()].flatMap(({ addingReplicas }, partition) =>
-      addingReplicas.length > 0 ? [moveKey({ topicId: topic.id, partition })] : [],
+    [...topic.partitions()].flatMap((state, partition) =>
+      state.addingReplicas.length > 0 && selects(state) ? [moveKey({ topicId: topic.id, partition })] : [],
     ),
   );
 }
