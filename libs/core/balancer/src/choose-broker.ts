@@ -1,7 +1,14 @@
 import { failure, success, type Result } from '@milena/model';
 import { countIn, crowding } from './failure-domains';
-import { topicCount, type Broker, type Layout, type Partition, type Topic } from './layout';
+import { hasSpace, topicCount, type Broker, type BrokerState, type Layout, type Partition, type Topic } from './layout';
 import { sharedMachineObstacle } from './machine-sharing';
+
+/** Why a broker cannot take a replica now, although it may later. */
+const WHY_AWAY: Partial<Record<BrokerState, string>> = {
+  open: 'has too little free space',
+  fenced: 'is fenced or shutting down',
+  maintenance: 'is in maintenance mode',
+};
 
 /**
  * The best broker for one more replica beside `replicas`: on the machine and then in the rack with the fewest of them,
@@ -31,26 +38,32 @@ export function bestBroker(
 
 /**
  * Chooses the brokers of `count` more replicas beside `staying`, which are replicas of the partition. Fails if too few
- * brokers or machines are open, or if a broker that is only away for now would spread the partition better: a restart must
+ * brokers or machines are open, or if a broker that is only away or full for now would spread the partition better: that must
  * not cost a partition a machine or a rack for good. The message of a failure is a clause that starts in lower case.
  */
 export function chooseBrokers(
   layout: Layout,
-  { topic, from }: Partition,
+  partition: Partition,
   staying: readonly Broker[],
   count: number,
 ): Result<Broker[]> {
-  const away = layout.brokers.filter(({ state }) => state === 'fenced' || state === 'maintenance');
+  const { topic, from } = partition;
+  const candidates = layout.open.filter((broker) => hasSpace(partition, broker));
+  const away = layout.brokers.filter((broker) =>
+    broker.state === 'open' ? !hasSpace(partition, broker) : broker.state in WHY_AWAY,
+  );
   const all = [...staying];
   layout.budget.spend(count * layout.brokers.length);
   for (let added = 0; added < count; added++) {
-    const best = bestBroker(layout.open, topic, all);
+    const best = bestBroker(candidates, topic, all);
     const awaited = away.find(
       (broker) => !all.includes(broker) && (best === undefined || crowding(all, broker) < crowding(all, best)),
     );
     if (awaited !== undefined) {
-      const state = awaited.state === 'fenced' ? 'fenced or shutting down' : 'in maintenance mode';
-      return failure('BROKER_NOT_AVAILABLE', `broker ${awaited.id} is ${state}, and ${needOf(awaited, best, all)}`);
+      return failure(
+        'BROKER_NOT_AVAILABLE',
+        `broker ${awaited.id} ${WHY_AWAY[awaited.state]}, and ${needOf(awaited, best, all)}`,
+      );
     }
     if (best === undefined)
       return failure('INVALID_REPLICATION_FACTOR', 'too few brokers are neither cordoned nor being decommissioned');

@@ -17,6 +17,12 @@ export interface Broker extends Location {
   replicas: number;
   leaders: number;
   bytes: number;
+  /** The free space that new replicas may take before the plan. */
+  readonly spareBytes: number;
+  /** The bytes that the plan copies to the broker's machine. Its brokers share this object, as they usually share a volume. */
+  readonly incoming: { bytes: number };
+  /** Whether `hasSpace` has ruled out a move to the broker. */
+  isShortOfSpace: boolean;
 }
 
 export interface Topic {
@@ -63,10 +69,11 @@ export function assign(partition: Partition, replicas: readonly Broker[]): void 
   count(partition, 1);
 }
 
-function count({ replicas, topic, bytes }: Partition, sign: 1 | -1): void {
+function count({ replicas, from, topic, bytes }: Partition, sign: 1 | -1): void {
   for (const broker of replicas) {
     broker.replicas += sign;
     broker.bytes += sign * bytes;
+    if (!from.includes(broker.id)) broker.incoming.bytes += sign * bytes;
     topic.counts.set(broker, topicCount(topic, broker) + sign);
   }
   const leader = replicas[0];
@@ -82,10 +89,19 @@ export function topicCount(topic: Topic, broker: Broker): number {
   return topic.counts.get(broker) ?? 0;
 }
 
-/** Whether a replica can move without leaving the partition less evenly spread over the machines or the racks. */
-export function canMove({ replicas }: Partition, from: Broker, to: Broker): boolean {
+/** Whether a replica of the partition fits on a broker. Replicas that leave free no space, because moves run in any order. */
+export function hasSpace({ from, bytes }: Partition, to: Broker): boolean {
+  const fits = to.incoming.bytes + bytes < to.spareBytes || from.includes(to.id);
+  if (!fits) to.isShortOfSpace = true;
+  return fits;
+}
+
+/** Whether a replica fits on `to`, and can move without leaving the partition less evenly spread over machines or racks. */
+export function canMove(partition: Partition, from: Broker, to: Broker): boolean {
+  const { replicas } = partition;
   if (!replicas.includes(from) || replicas.includes(to)) return false;
-  return keepsSpread(replicas, from.machine, to.machine) && keepsSpread(replicas, from.rack, to.rack);
+  const isSpread = keepsSpread(replicas, from.machine, to.machine) && keepsSpread(replicas, from.rack, to.rack);
+  return isSpread && hasSpace(partition, to);
 }
 
 /** Whether a replica of the topic can move without leaving the topic less evenly spread over the brokers. */

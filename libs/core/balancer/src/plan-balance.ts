@@ -18,7 +18,7 @@ const LEFT_OUT: Partial<Record<BrokerState, string>> = {
 /**
  * Plans the moves that empty decommissioning and unregistered brokers and balance the others. No goal harms an earlier
  * one: machines, racks, each topic's replica counts, total replica counts, disk use, preferred leaders. The same request
- * gives the same plan, and once its moves are complete the next plan is empty.
+ * gives the same plan, and once its moves are complete the next plan is empty, unless they have freed space that it lacked.
  */
 export function* planBalance(request: PlanRequest): Steps<Plan> {
   const layout = yield* readLayout(request);
@@ -38,6 +38,12 @@ function leftOut({ brokers, reassigningCount, offlineCount }: Layout): string[] 
   const sentences = brokers.flatMap(({ id, state }) =>
     LEFT_OUT[state] === undefined ? [] : [`Broker ${id} ${LEFT_OUT[state]}.`],
   );
+  const short = brokers.flatMap(({ id, isShortOfSpace }) => (isShortOfSpace ? [id] : []));
+  if (short.length > 0) {
+    sentences.push(
+      `Broker(s) ${short.join(', ')} have too little free space for some replicas: the plan may leave them uneven.`,
+    );
+  }
   if (offlineCount > 0) {
     sentences.push(`${offlineCount} partition(s) are offline: they are not balanced until they have a leader.`);
   }

@@ -22,7 +22,7 @@ interface ReplicationFactorRequest extends PlanRequest {
  * the ISR first.
  *
  * Errors: INVALID_REPLICATION_FACTOR (below 1, lowered below `minInsyncReplicas`, or too few brokers or machines),
- * BROKER_NOT_AVAILABLE (a broker that is needed is away), REASSIGNMENT_IN_PROGRESS and LEADER_NOT_AVAILABLE.
+ * BROKER_NOT_AVAILABLE (a broker that is needed is away or full), REASSIGNMENT_IN_PROGRESS and LEADER_NOT_AVAILABLE.
  */
 export function* planReplicationFactor(request: ReplicationFactorRequest): Steps<Result<Plan>> {
   const { topic, replicationFactor } = request;

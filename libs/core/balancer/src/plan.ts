@@ -12,6 +12,8 @@ export interface PlanRequest extends MachineSharingContext {
   readonly inMaintenance?: ReadonlySet<number>;
   /** The size of one replica of a partition in bytes. Without sizes, disk use is not balanced. */
   readonly sizeOf: ((topic: TopicImage, partition: number) => number) | undefined;
+  /** The free space that new replicas may take, by broker id. A broker without an entry has no limit. */
+  readonly spareBytes?: ReadonlyMap<number, number>;
 }
 
 /** The reassignment of one partition. A move that only changes the order of the replicas copies nothing. */

@@ -7,16 +7,30 @@ import { StepBudget } from './step-budget';
 
 /** Copies the replica assignment out of the image. A partition that is being reassigned counts with its target replicas. */
 export function* readLayout(request: PlanRequest): Steps<Layout> {
-  const { image, allowsSharedMachines, sizeOf } = request;
+  const { image, allowsSharedMachines, sizeOf, spareBytes } = request;
   const budget = new StepBudget();
   const domains = new Map<string, FailureDomain>();
   const byId = new Map<number, Broker>();
+  const incomingOf = new Map<FailureDomain, Broker['incoming']>();
   const brokerOf = (id: number): Broker => {
     const known = byId.get(id);
     if (known !== undefined) return known;
     const registration = image.broker(id);
     const { machine, rack } = locationOf(id, registration, domains);
-    const broker = { id, machine, rack, state: stateOf(registration, request), replicas: 0, leaders: 0, bytes: 0 };
+    const incoming = incomingOf.get(machine) ?? { bytes: 0 };
+    incomingOf.set(machine, incoming);
+    const broker = {
+      id,
+      machine,
+      rack,
+      state: stateOf(registration, request),
+      replicas: 0,
+      leaders: 0,
+      bytes: 0,
+      spareBytes: spareBytes?.get(id) ?? Infinity,
+      incoming,
+      isShortOfSpace: false,
+    };
     byId.set(id, broker);
     return broker;
   };

@@ -16,3 +16,4 @@ export type { LeaderInfo, QuorumLink, QuorumView } from './quorum-view';
 export { sendVoterChange } from './send-voter-change';
 export { runRestartCheck } from './run-restart-check';
 export { RemoteLogClient } from './remote-log-client';
+export { partitionSizes, type PartitionSizes } from './partition-sizes';

@@ -49,6 +49,8 @@ export const CONTROLLER_LIMITS = {
   sweepRetryMs: 100,
   /** Interval between the steps of a balance or a decommission. */
   balanceStepMs: 100,
+  /** Timeout of a request for a broker's log sizes and free space. The plan is then made without them. */
+  sizesTimeoutMs: 5_000,
   /** Timeout of this controller's own registration request. */
   registrationTimeoutMs: 5_000,
   /** Pause before the registration is retried. */

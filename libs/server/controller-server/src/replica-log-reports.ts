@@ -1,9 +1,10 @@
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import type { ReplicaLogEnd } from '@milena/controller';
-import { interBrokerListener, type MetadataImage } from '@milena/metadata';
+import type { MetadataImage } from '@milena/metadata';
 import { topicPartitionName, type TopicPartition } from '@milena/model';
 import type { ReplicaLog } from '@milena/proto/broker/broker_admin';
 import type { ActingController } from './acting-controller';
+import { connectToBroker } from './connect-to-broker';
 import { CONTROLLER_LIMITS } from './controller-server-options';
 
 /** An offline partition, and the brokers whose logs of it are to be compared. */
@@ -70,13 +71,11 @@ export class ReplicaLogReports {
   /** Stores the logs of one broker. Calls `onSlow` if a response takes longer than `recoveryWaitMs`. */
   async #collect(brokerId: number, partitions: readonly TopicPartition[], onSlow: () => void): Promise<void> {
     const { latestImage: requestedAt, sessions, options } = this.controller;
-    const broker = requestedAt.broker(brokerId);
-    const listener = broker && interBrokerListener(broker, options.config.server.string('inter.broker.listener.name'));
-    if (listener === undefined) return;
+    const channel = connectToBroker(this.controller, brokerId, 'recovery');
+    if (channel === undefined) return;
     const { recoveredAtOnceMax, recoveryWaitMs } = CONTROLLER_LIMITS;
     const timeoutMs = Math.max(recoveryWaitMs, sessions.sessionTimeoutMs);
     const rpc = brokerAdminRpcs.describeReplicaLogs;
-    const channel = options.connector.connect({ host: listener.host, port: listener.port }, 'recovery');
     for (let from = 0; from < partitions.length; from += recoveredAtOnceMax) {
       const part = partitions.slice(from, from + recoveredAtOnceMax);
       const timer = options.platform.timers.after(recoveryWaitMs, onSlow);

@@ -1,7 +1,7 @@
 import type { Steps } from '@milena/model';
 import { bestBroker } from '../choose-broker';
 import { countIn, crowding, type FailureDomain } from '../failure-domains';
-import { moveReplica, topicCount, type Broker, type Layout, type Partition } from '../layout';
+import { hasSpace, moveReplica, topicCount, type Broker, type Layout, type Partition } from '../layout';
 
 /**
  * Spreads each partition as evenly as possible over the open machines, and then over the open racks. Returns a sentence
@@ -43,7 +43,11 @@ function spreadOne({ open, machines, racks, budget }: Layout, partition: Partiti
     right.replicas - left.replicas;
   for (const from of replicas.filter(isCrowded).sort(mostCrowdedFirst)) {
     const others = replicas.filter((replica) => replica !== from);
-    const to = bestBroker(open, topic, others);
+    const to = bestBroker(
+      open.filter((broker) => hasSpace(partition, broker)),
+      topic,
+      others,
+    );
     budget.spend(open.length);
     if (to === undefined || crowding(others, to) >= crowding(others, from)) continue;
     moveReplica(partition, from, to);

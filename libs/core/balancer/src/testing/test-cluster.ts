@@ -6,6 +6,7 @@ export interface TestBroker {
   readonly id: number;
   readonly rack?: string | undefined;
   readonly machine?: string | undefined;
+  readonly spareBytes?: number;
   readonly state?: 'fenced' | 'cordoned' | 'decommissioning' | 'maintenance' | undefined;
 }
 
@@ -36,6 +37,7 @@ export function requestOf(cluster: TestCluster): PlanRequest {
     decommissioning: inState('decommissioning'),
     inMaintenance: inState('maintenance'),
     sizeOf: (topic, partition) => cluster.topics[topic.name]?.[partition]?.bytes ?? 0,
+    spareBytes: new Map(cluster.brokers.map(({ id, spareBytes = Infinity }) => [id, spareBytes])),
   };
 }
 

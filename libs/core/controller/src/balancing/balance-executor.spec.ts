@@ -33,7 +33,13 @@ function largePlan(to: (partition: number) => readonly number[]) {
   };
   const step = (by = executor) => {
     scenario.append(
-      by.step(scenario.image, { defaults: scenario.defaults, nowMs: 0, wallMs: 1, newId: () => idNamed('c') }),
+      by.step(scenario.image, {
+        defaults: scenario.defaults,
+        nowMs: 0,
+        wallMs: 1,
+        sizes: undefined,
+        newId: () => idNamed('c'),
+      }),
     );
     expect(scenario.lastRecords.length).toBeLessThanOrEqual(SWEEP_STEP.recordsMax + 1);
   };
@@ -84,8 +90,14 @@ describe('a started move that cannot continue', () => {
     const { scenario, topicId } = clusterWith(sources.map((id) => ({ replicas: [id], isr: [id], leader: id })));
     scenario.start(4);
     const moves = sources.map((id, partition) => ({ topicId, partition, from: [id], to: [id + 2], bytes: 0 }));
-    const request = { ...REQUEST_DEFAULTS, concurrentMovesMax, throttleBytesPerSecond: 0, balanceId: idNamed('b'), moves };
-    const context = { defaults: scenario.defaults, nowMs: 0, wallMs: 1, newId: () => idNamed('c') };
+    const request = {
+      ...REQUEST_DEFAULTS,
+      concurrentMovesMax,
+      throttleBytesPerSecond: 0,
+      balanceId: idNamed('b'),
+      moves,
+    };
+    const context = { defaults: scenario.defaults, nowMs: 0, wallMs: 1, sizes: undefined, newId: () => idNamed('c') };
     scenario.commit(startBalance(scenario.image, request, context));
     const executor = new BalanceExecutor();
     const run = (): number => {

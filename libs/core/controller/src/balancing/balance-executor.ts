@@ -1,4 +1,4 @@
-import { planBalance, planDecommission, type Plan } from '@milena/balancer';
+import { planBalance, planDecommission, type Plan, type PlanRequest } from '@milena/balancer';
 import {
   isActiveBroker,
   isBalanceActive,
@@ -27,6 +27,8 @@ export interface ExecutorContext {
   readonly nowMs: number;
   /** The time, in milliseconds since the Unix epoch. */
   readonly wallMs: number;
+  /** What the brokers have just reported about their disks. The caller provides it when `needsSizes` is set. */
+  readonly sizes: Pick<PlanRequest, 'sizeOf' | 'spareBytes'> | undefined;
   newId(): Uuid;
 }
 
@@ -54,10 +56,16 @@ export class BalanceExecutor {
   #run: BalanceRun | undefined;
   #planning: Planning | undefined;
   #planAtMs = -Infinity;
+  #needsSizes = false;
 
   /** Whether the next step should follow at once, because a plan is being computed. */
   get isPlanning(): boolean {
-    return this.#planning !== undefined;
+    return this.#planning !== undefined || this.#needsSizes;
+  }
+
+  /** Whether the next step begins a plan, for which it needs `sizes`. */
+  get needsSizes(): boolean {
+    return this.#needsSizes;
   }
 
   /** Takes over a plan whose first batch was appended. */
@@ -67,6 +75,7 @@ export class BalanceExecutor {
 
   step(image: MetadataImage, context: ExecutorContext): readonly MetadataRecord[] {
     const { balance } = image;
+    this.#needsSizes = false;
     if (balance?.state !== 'PREPARING') this.#plan = undefined;
     const emptied = image.brokerModes().flatMap((state) => unregistration(image, state));
     if (emptied.length > 0) return emptied;
@@ -89,11 +98,13 @@ export class BalanceExecutor {
     if (wanted === undefined || context.nowMs < this.#planAtMs) return [];
     // A new broker gets one plan, and a plan that is made while another broker is down would be uneven.
     if (this.#planning === undefined && wanted.reason === 'BROKER_JOINED' && hasInactiveReplicas(image)) return [];
+    this.#needsSizes = this.#planning === undefined && context.sizes === undefined;
+    if (this.#needsSizes) return [];
     const planner = wanted.reason === 'DECOMMISSION' ? planDecommission : planBalance;
     const { allowsSharedMachines } = context.defaults;
     const planning = (this.#planning ??= {
       ...wanted,
-      steps: planner({ image, allowsSharedMachines, ...placementLimits(image), sizeOf: undefined }),
+      steps: planner({ image, allowsSharedMachines, ...placementLimits(image), sizeOf: undefined, ...context.sizes }),
       stepCount: 0,
     });
     planning.stepCount += 1;

@@ -14,7 +14,7 @@ export const CONTROLLER_KEYS = {
     default: 'false',
     scope: 'controller',
     update: 'read-only',
-    doc: 'Whether the controller starts a balance when a broker with a new id joins a cluster that has partitions. That balance evens out machines, racks, replica counts and leaders, but not disk use.',
+    doc: 'Whether the controller starts a balance when a broker with a new id joins a cluster that has partitions. That balance evens out machines, racks, replica counts, disk use and leaders.',
   },
   'balance.max.concurrent.moves': {
     type: 'int',

@@ -180,7 +180,7 @@ export const LOG_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Free space in bytes that the broker reserves on the disk of each log directory. With less free space, produce requests fail with KAFKA_STORAGE_ERROR, while fetches, offset commits, deletions and metadata updates continue. -1 reserves 10% of the disk, up to 1 GiB; 0 reserves nothing.',
+    doc: 'Free space in bytes that the broker reserves on the disk of each log directory. With less free space, produce requests fail with KAFKA_STORAGE_ERROR, while fetches, offset commits, deletions and metadata updates continue. Replica moves leave twice as much free. -1 reserves 10% of the disk, up to 1 GiB; 0 reserves nothing.',
     differs: 'Not a Kafka config. In Kafka a full disk stops the broker.',
   },
   'log.dir.stall.timeout.ms': {

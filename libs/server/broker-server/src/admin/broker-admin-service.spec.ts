@@ -90,6 +90,7 @@ describe('BrokerAdminService: logs and configs', () => {
     };
     expect(await callBroker(fixture, 1, brokerAdminRpcs.listReplicaLogs, { limit: 10 })).toEqual({
       totalCount: 1,
+      spareBytes: Number.MAX_SAFE_INTEGER,
       logs: [{ ...log, isLeader: true }],
     });
     expect(await callBroker(fixture, 2, brokerAdminRpcs.describeReplicaLogs, { partitions: [partition] })).toEqual({
@@ -146,6 +147,7 @@ describe('BrokerAdminService: logs and configs', () => {
     });
     expect(await callBroker(fixture, 1, brokerAdminRpcs.listReplicaLogs, { after: partition, limit: 10 })).toEqual({
       totalCount: 1,
+      spareBytes: Number.MAX_SAFE_INTEGER,
       logs: [],
     });
     const before = { topic: 'a', partition: 3 };

@@ -4,9 +4,10 @@ import type { BrokerContext } from '@milena/kafka-apis';
 import type { LogScrubber } from '@milena/log-scrubber';
 import { failure, success, type Result } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
+import type { ListReplicaLogsRequest } from '@milena/proto/broker/broker_admin';
 import type { GetThroughputRequest, GetThroughputResponse } from '@milena/proto/broker/broker_state';
 import type { DescribeRemoteLogsRequest } from '@milena/proto/broker/remote_storage';
-import type { BrokerStrays, ReplicaLogs } from '@milena/replica-manager';
+import type { BrokerStrays, LogDirectories, ReplicaLogs } from '@milena/replica-manager';
 import { superUsersIn } from '@milena/security';
 import {
   batchGetGroupOffsets,
@@ -87,8 +88,7 @@ export function serveBrokerAdmin(
     getTopicSizes: ({ topics }) => success({ topics: topicSizes(replicaLogs, topics) }),
     getThroughput: (request) => success(throughput(request)),
     findOffsets: (request) => findOffsets(broker.replicaManager, request),
-    listReplicaLogs: (request) =>
-      success({ logs: replicaLogs.list(request.after, bounded(request).limit), totalCount: replicaLogs.count() }),
+    listReplicaLogs: (request) => success(listReplicaLogs(replicaLogs, broker.logDirectories, bounded(request))),
     describeReplicaLogs: ({ partitions }) =>
       success({
         logs: partitions.slice(0, PARTITIONS_MAX).flatMap((partition) => replicaLogs.find(partition) ?? []),
@@ -122,6 +122,15 @@ export function serveBrokerAdmin(
       });
     },
   });
+}
+
+function listReplicaLogs(
+  logs: ReplicaLogs,
+  directories: LogDirectories,
+  { after, limit }: Plain<ListReplicaLogsRequest>,
+) {
+  const spareBytes = Math.min(directories.condition().spareBytes, Number.MAX_SAFE_INTEGER);
+  return { logs: logs.list(after, limit), totalCount: logs.count(), spareBytes };
 }
 
 function describeRemoteLogs(reports: TieringReports, { topic, partitions }: Plain<DescribeRemoteLogsRequest>) {

@@ -1,3 +1,4 @@
+import { TOPIC } from '@milena/replica-manager/testing';
 import { BrokerFixture } from '../testing/broker-fixture';
 
 const LOOK_MS = 1_000;
@@ -92,6 +93,21 @@ describe('a broker whose disk fills up', () => {
     await full.time.advance(100);
     expect(await full.readable(2)).toEqual(['before', 'more']);
     expect(full.broker(2).fatal).toEqual([]);
+  });
+
+  it('copies the replica of a reassignment only while twice the reserve stays free', async () => {
+    const full = await setUp([1]);
+    await full.start(2);
+    leave(full, 2, 2.5 * RESERVE);
+    expect((await full.produced(1, ['x'.repeat(1.8 * RESERVE)])).error).toBe('NONE');
+    await full.time.advance(LOOK_MS);
+    const directories = [1, 2].flatMap((id) => full.directoryIds(id));
+    const adding = { replicas: [1, 2], addingReplicas: [2], directories };
+    full.log.append([{ type: 'PartitionChangeRecord', topicId: TOPIC.id, partitionId: 0, ...adding }]);
+    await full.time.advance(5 * LOOK_MS);
+    expect([full.partition.isr, full.broker(2).server.acceptsProduce]).toEqual([[1], true]);
+    leave(full, 2, 4 * RESERVE);
+    expect(await full.time.runUntil(() => full.partition.isr.length === 2, 10_000)).toBe(true);
   });
 
   it('deletes the records that the leader has deleted, although it cannot append as a follower', async () => {

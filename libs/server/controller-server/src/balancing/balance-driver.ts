@@ -1,7 +1,10 @@
+import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { BalanceExecutor, decide, hasBalancingWork, type BalancePlan } from '@milena/controller';
+import { partitionSizes, type PartitionSizes } from '@milena/controller-client';
 import { randomUuid } from '@milena/model';
 import { BackgroundTask } from '@milena/platform';
 import type { ActingController } from '../acting-controller';
+import { connectToBroker } from '../connect-to-broker';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 import { logBalancing } from './log-balancing';
 
@@ -43,6 +46,8 @@ export class BalanceDriver {
   async #step(): Promise<void> {
     const executor = this.#executor;
     if (executor === undefined) return;
+    const sizes = executor.needsSizes ? await this.#requestSizes() : undefined;
+    if (executor !== this.#executor) return;
     const { controller } = this;
     const { clock, random, logger } = controller.options.platform;
     const before = controller.latestImage;
@@ -50,6 +55,7 @@ export class BalanceDriver {
       defaults: controller.defaults,
       nowMs: controller.nowMs(),
       wallMs: Math.floor(clock.wallMs()),
+      sizes,
       newId: () => randomUuid((count) => random.bytes(count)),
     });
     if (records.length > 0) {
@@ -61,5 +67,16 @@ export class BalanceDriver {
       else this.#task.fail(outcome.error.message);
     }
     this.wake();
+  }
+
+  #requestSizes(): Promise<PartitionSizes> {
+    const rpc = brokerAdminRpcs.listReplicaLogs;
+    return partitionSizes(this.controller.latestImage, async (brokerId, page) => {
+      const channel = connectToBroker(this.controller, brokerId, 'balance');
+      const timeoutMs = CONTROLLER_LIMITS.sizesTimeoutMs;
+      const outcome = await channel?.unary(rpc.method, rpc.encodeRequest(page), { timeoutMs });
+      channel?.close();
+      return outcome?.ok === true ? rpc.decodeResponse(outcome.value) : undefined;
+    });
   }
 }

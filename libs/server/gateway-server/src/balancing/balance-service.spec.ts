@@ -58,6 +58,15 @@ describe('BalanceService', () => {
     expect(await plan()).toMatchObject({ newReplicaCount: 2, sizeBytes: '14', brokers });
   });
 
+  it('moves no replica to a broker without free space', async () => {
+    const { fixture, plan } = await cluster(3);
+    const full = served(brokerAdminRpcs.listReplicaLogs, () => success({ logs: [], spareBytes: 0 }));
+    fixture.server('broker3', 9094, full);
+    const { warnings, ...summary } = await plan();
+    expect(summary).not.toHaveProperty('newReplicaCount');
+    expect(warnings).toContainEqual(expect.stringContaining('Broker(s) 3 have too little free space'));
+  });
+
   it('warns that a copy interrupts acks=all for a topic with fewer replicas than min.insync.replicas', async () => {
     const config = { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 'orders' } as const;
     const warningsWith = async (value: string) =>

@@ -1,14 +1,15 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import type { AdminCall } from '@milena/admin-api';
 import type { BrokerLoad, Move, Plan, PlanRequest } from '@milena/balancer';
+import { brokerAdminRpcs } from '@milena/cluster-protocol';
 import { BALANCE_MOVES_MAX, placementLimits } from '@milena/controller';
+import { partitionSizes, type PartitionSizes } from '@milena/controller-client';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, success, type Result, type Steps } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
 import type { BalancePlanSchema } from '@milena/proto/admin/balance';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { GatewayContext } from '../gateway-context';
-import { partitionSizes, type PartitionSizes } from './partition-sizes';
 import { planWarnings } from './plan-warnings';
 
 /** Maximum number of plans that are computed at the same time. Each holds a copy of the cluster's replica assignment. */
@@ -39,9 +40,13 @@ export class Planner {
       const metadata = await this.context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
       if (!metadata.ok) return metadata;
       const { image } = metadata.value;
-      const sizes = await partitionSizes(this.context, image, call);
+      const sizes = await partitionSizes(image, async (brokerId, page) => {
+        const response = await this.context.callBroker(brokerId, brokerAdminRpcs.listReplicaLogs, page, call);
+        return response.ok ? response.value : undefined;
+      });
+      const { sizeOf, spareBytes } = sizes;
       // Only the controller has replica.placement.shared.machine.enable. It rejects a plan that the config forbids.
-      const request = { image, allowsSharedMachines: true, ...placementLimits(image), sizeOf: sizes.sizeOf };
+      const request = { image, allowsSharedMachines: true, ...placementLimits(image), sizeOf, spareBytes };
       const plan = await this.#finish(planner(request));
       return plan.ok ? success(computedPlan(image, plan.value, sizes)) : plan;
     } finally {
@@ -66,7 +71,9 @@ function computedPlan(image: MetadataImage, plan: Plan, { tailOf, unreachable }:
   });
   const warnings = [...plan.obstacles, ...planWarnings(image, moves)];
   if (unreachable.length > 0) {
-    warnings.push(`Broker(s) ${unreachable.join(', ')} did not report log sizes, so the sizes may be too low.`);
+    warnings.push(
+      `Broker(s) ${unreachable.join(', ')} did not report log sizes, so the sizes may be too low, and their free space is not checked.`,
+    );
   }
   if (moves.length < plan.moves.length) {
     warnings.push(

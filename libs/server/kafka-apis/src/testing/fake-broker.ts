@@ -318,7 +318,7 @@ export class FakeBroker {
       replicaLogs: { list: () => [], count: () => 0, find: () => undefined },
       logDirectories: {
         describe: () => this.logDirectories,
-        condition: () => ({ isAnyFull: false, offlineCount: 0, stalled: [] }),
+        condition: () => ({ isAnyFull: false, spareBytes: Infinity, offlineCount: 0, stalled: [] }),
         alterReplicaLogDir: (topicPartition, path) => this.onPlaced(topicPartition, path),
       },
       producerIds: { next: () => this.nextProducerId() },

@@ -49,6 +49,12 @@ export class BrokerDirectories {
     return this.online().some(({ diskSpace }) => diskSpace.isFull);
   }
 
+  /** The free space that moved replicas may still take in the log directories that get new replicas. */
+  get spareBytes(): number {
+    const open = this.online().filter((directory) => !this.isCordoned(directory));
+    return open.reduce((sum, { diskSpace }) => sum + diskSpace.spareBytes, 0);
+  }
+
   /** Applies the value of `cordoned.log.dirs`. Returns the entries that name no log directory. */
   cordon(entries: readonly string[]): readonly string[] {
     this.#cordonedEntries = entries;
@@ -85,8 +91,8 @@ export class BrokerDirectories {
    * Chooses the log directory for a replica, in this order: the one that holds its log, the one assigned in the
    * metadata, the preferred one, the one with the fewest partitions. Returns undefined if the log may be in an offline
    * directory: re-created elsewhere, it would lack its records and fill up the other disks. A cordoned directory
-   * gets a new replica only if all are cordoned: the controller assigned that replica before it knew. A stalled directory
-   * gets one only if it was assigned or preferred, or if no other is left.
+   * gets a new replica only if all are cordoned: the controller assigned that replica before it knew. A stalled or nearly full
+   * directory gets one only if it was assigned or preferred, or if no other is left.
    */
   chooseDirectory(replica: AssignedReplica): BrokerDirectory | undefined {
     const { topicPartition, directoryId, mayBeElsewhere } = replica;
@@ -100,7 +106,8 @@ export class BrokerDirectories {
     if (wanted !== undefined && open.includes(wanted)) return wanted;
     const allowed = open.length > 0 ? open : online;
     const working = allowed.filter(({ stall }) => !stall.isStalled);
-    return (working.length > 0 ? working : allowed).reduce<BrokerDirectory | undefined>(
+    const spacious = working.filter(({ diskSpace }) => diskSpace.spareBytes > 0);
+    return ([spacious, working].find(({ length }) => length > 0) ?? allowed).reduce<BrokerDirectory | undefined>(
       (least, each) => (least === undefined || each.logs.size < least.logs.size ? each : least),
       undefined,
     );

@@ -8,6 +8,8 @@ const CHECK_INTERVAL_MS = 1_000;
  * Several brokers may share the disk, and each of them counts only its own writes.
  */
 const REREAD = { reserveShare: 1 / 64, bytesMin: 256 * 1024 } as const;
+/** The multiple of the reserve that moved replicas leave free, so that a move does not make the broker reject producers. */
+const MOVE_RESERVE_FACTOR = 2;
 /** Used if the file system does not report its size. A full disk is then detected only by a failing write. */
 const UNKNOWN: DiskSpace = { totalBytes: Infinity, freeBytes: Infinity };
 
@@ -33,6 +35,7 @@ export class DiskSpaceMonitor {
   #freeBytes = Infinity;
   #bytesSinceReread = 0;
   #isFull = false;
+  #hasStoppedMoves = false;
   readonly #task: BackgroundTask;
   #waiting: (() => void)[] = [];
 
@@ -53,6 +56,11 @@ export class DiskSpaceMonitor {
 
   get reserveBytes(): number {
     return diskReserveBytes(this.options.reserveBytes, this.#space.totalBytes);
+  }
+
+  /** The free space that moved replicas may still take. */
+  get spareBytes(): number {
+    return Math.max(0, this.#freeBytes - MOVE_RESERVE_FACTOR * this.reserveBytes);
   }
 
   start(): void {
@@ -82,6 +90,16 @@ export class DiskSpaceMonitor {
     return true;
   }
 
+  /** Whether `bytes` of a replica that is being moved here may be written. If so, they are deducted from the free space. */
+  admitMoved(bytes: number): boolean {
+    if (bytes <= this.spareBytes) return this.admitReplicated(bytes);
+    const { logger, path } = this.options;
+    if (!this.#hasStoppedMoves)
+      logger.warn('disk is nearly full, pausing replica moves to it', { path, ...this.#space });
+    this.#hasStoppedMoves = true;
+    return false;
+  }
+
   /**
    * Whether the log cleaner may write. Only compaction frees the space of a compacted topic, so it continues on a full disk,
    * until a quarter of the reserve is left.
@@ -106,6 +124,7 @@ export class DiskSpaceMonitor {
     const { freeBytes } = this.#space;
     this.#freeBytes = freeBytes;
     this.#setFull(freeBytes < this.reserveBytes * (this.#isFull ? DISK_RESERVE_RESUME_FACTOR : 1));
+    if (this.spareBytes > this.reserveBytes) this.#hasStoppedMoves = false;
     if (this.#isFull) this.options.onFull();
     for (const tryAgain of this.#waiting.splice(0)) tryAgain();
   }

@@ -32,6 +32,8 @@ export interface DescribedReplica {
 export interface DirectoryCondition {
   /** Whether an online log directory is full. */
   readonly isAnyFull: boolean;
+  /** The free space that moved replicas may still take; Infinity if a file system does not report its size. */
+  readonly spareBytes: number;
   /** The number of log directories that have failed. */
   readonly offlineCount: number;
   /** The log directories whose writes are overdue. */
@@ -62,6 +64,7 @@ export function createLogDirectories(
   return {
     condition: () => ({
       isAnyFull: directories.isAnyFull,
+      spareBytes: directories.spareBytes,
       offlineCount: directories.offlineCount,
       stalled: directories.stalled(),
     }),

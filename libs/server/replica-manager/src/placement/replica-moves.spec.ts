@@ -1,4 +1,4 @@
-import { NO_TIMESTAMP, ZERO_OFFSET } from '@milena/model';
+import { NO_TIMESTAMP, ZERO_OFFSET, ZERO_UUID } from '@milena/model';
 import { encodeBatch } from '@milena/record-batch';
 import { TOPIC } from '../testing/cluster-fixture';
 import { ReplicaFixture } from '../testing/replica-fixture';
@@ -86,6 +86,18 @@ describe('a replica move between log directories', () => {
     expect(place(broker, '/b')).toBe('NONE');
     await broker.time.advance(5_000);
     expect(dirs(broker)).toEqual(expect.arrayContaining(['/b/events-0', '/data/events-4-future']));
+  });
+
+  it('waits while the target is nearly full, which gets no new replica either', async () => {
+    const broker = await setUp({ 'log.dir.reserve.bytes': `${2 ** 24}` });
+    broker.disk(1).space = (path) => ({ totalBytes: 2 ** 30, freeBytes: path === '/b' ? 2 ** 25 : 2 ** 30 });
+    await broker.time.advance(1_000);
+    expect(place(broker, '/b')).toBe('NONE');
+    const created = { ...broker.partition, topicId: TOPIC.id, partitionId: 1, directories: [ZERO_UUID] };
+    broker.log.append([{ ...created, type: 'PartitionRecord' }]);
+    await broker.time.advance(5_000);
+    const [source, target] = broker.broker(1).server.context.logDirectories.describe();
+    expect([source?.replicas, target?.replicas]).toMatchObject([{ length: 2 }, [{ sizeInBytes: 0, isFuture: true }]]);
   });
 
   it('is aborted when the target directory fails', async () => {

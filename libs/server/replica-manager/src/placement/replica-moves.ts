@@ -168,7 +168,7 @@ export class ReplicaMoves {
     while (this.#isActive(move)) {
       const hasCapacity =
         copy.writtenOffset === copy.logEndOffset &&
-        (copy.logEndOffset >= partition.log.logEndOffset || target.diskSpace.admitReplicated(SLICE_BYTES));
+        (copy.logEndOffset >= partition.log.logEndOffset || target.diskSpace.admitMoved(SLICE_BYTES));
       const copied = hasCapacity ? await copySlice(partition.log, copy, SLICE_BYTES) : success(0);
       if (!this.#isActive(move)) return false;
       if (!copied.ok) throw new Error(copied.error.message);

@@ -34,13 +34,12 @@ export class PartitionFollower {
    */
   append(records: Buffer, leader: ReplicaFetchResult): Result<void> {
     const { replica } = this;
-    const { log, directory, options } = replica;
+    const { log, options } = replica;
     invariant(replica.leaderState === undefined, 'a leader must not append fetched records', options.topicPartition);
     this.leaderMinCleanOffset = leader.minCleanOffset;
     replica.newProducers.leaderReported(leader.firstNewProducerId);
     if (this.#mustCopyAgain(leader)) return this.#startCopy(leader);
-    const isTaken =
-      directory.diskSpace.admitReplicated(records.length) || isInternalTopic(options.topicPartition.topic);
+    const isTaken = this.#admit(records.length);
     const committed = replica.highWatermark;
     const outcome = replica.onLog(() => {
       if (records.length > 0 && isTaken) {
@@ -56,6 +55,14 @@ export class PartitionFollower {
     return records.length > 0 && !isTaken
       ? failure('KAFKA_STORAGE_ERROR', 'The disk of the log directory is full.')
       : outcome;
+  }
+
+  #admit(bytes: number): boolean {
+    const { directory, options, state } = this.replica;
+    const { addingReplicas, isr } = state.partition;
+    const isMoving = addingReplicas.includes(options.nodeId) && !isr.includes(options.nodeId);
+    if (isMoving) return directory.diskSpace.admitMoved(bytes);
+    return directory.diskSpace.admitReplicated(bytes) || isInternalTopic(options.topicPartition.topic);
   }
 
   #adoptOffsets(leader: ReplicaFetchResult): Result<void> {

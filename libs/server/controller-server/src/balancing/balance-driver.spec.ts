@@ -1,0 +1,52 @@
+import { brokerAdminRpcs, createTopicsRpc, setBrokerModeRpc } from '@milena/cluster-protocol';
+import { success, ZERO_OFFSET } from '@milena/model';
+import { TestCluster, topicRequest } from '../testing/test-cluster';
+
+const OPERATOR = { principal: 'User:alice', validateOnly: false, timeoutMs: 1000 };
+
+/** Decommissions broker 1, which has the only replica of 100 bytes. A broker without an entry in `spareBytes` hangs. */
+async function decommission(spareBytes: Record<number, number>) {
+  const cluster = new TestCluster();
+  cluster.quorum.elect(101);
+  await cluster.time.advance(10);
+  const rpc = brokerAdminRpcs.listReplicaLogs;
+  const offsets = { logStartOffset: ZERO_OFFSET, logEndOffset: ZERO_OFFSET, highWatermark: ZERO_OFFSET };
+  const topicPartition = { topic: 'orders', partition: 0 };
+  const log = { ...offsets, topicPartition, sizeBytes: 100, epochStarts: [], isLeader: true };
+  for (const brokerId of [1, 2, 3]) {
+    await cluster.startBroker(101, brokerId);
+    cluster.brokers.get(brokerId)!.port.unary(rpc.method, () => {
+      const spare = spareBytes[brokerId];
+      if (spare === undefined) return new Promise(() => undefined);
+      return Promise.resolve(success(rpc.encodeResponse({ logs: brokerId === 1 ? [log] : [], spareBytes: spare })));
+    });
+  }
+  const assignments = [{ partition: 0, brokerIds: [1] }];
+  const topic = { name: 'orders', partitions: -1, replicationFactor: -1, assignments, configs: [] };
+  await cluster.call(101, createTopicsRpc, { ...topicRequest('orders'), topics: [topic] });
+  const limits = { concurrentMovesMax: 0, throttleBytesPerSecond: 0 };
+  await cluster.call(101, setBrokerModeRpc, { ...OPERATOR, ...limits, brokerIds: [1], change: 'DECOMMISSION' });
+  return async (seconds: number) => {
+    for (let second = 0; second < seconds; second++) {
+      for (const brokerId of [1, 2, 3]) await cluster.heartbeat(101, brokerId);
+      await cluster.time.advance(1_000);
+    }
+    const image = cluster.controller(101).committedImage();
+    return { adding: image.topicByName('orders')?.partition(0)?.addingReplicas, stall: image.brokerMode(1)?.stall };
+  };
+}
+
+describe('a decommission', () => {
+  it('stalls while no broker has space for a replica, and then moves it to the first that has', async () => {
+    const spareBytes = { 1: 0, 2: 50, 3: 50 };
+    const after = await decommission(spareBytes);
+    expect(await after(3)).toEqual({ adding: [], stall: expect.stringContaining('has too little free space') });
+    spareBytes[3] = 500;
+    expect(await after(3)).toEqual({ adding: [3], stall: '' });
+  });
+
+  it('continues if a broker does not report its free space', async () => {
+    const after = await decommission({ 1: 0, 2: 50 });
+    expect(await after(7)).toEqual({ adding: [3], stall: '' });
+  });
+});
