@@ -14,8 +14,7 @@ import { administer, backUp } from '../harness/tiered-storage/restore.ts';
 import { DEFAULT_BACKUP, startDirectoryStore } from '../harness/tiered-storage/test-store.ts';
 import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
-export const title =
-  "a link's password and private key are in the metadata log, and in no other file, response or trace";
+export const title = "a link's password and private key are unencrypted in no file, response or trace";
 export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['secured'];
 export const tier = 'rotation';
@@ -49,7 +48,7 @@ function writeSourceConfigs(source: SourceKafka, directory: string) {
   writeProperties(right, { ...readProperties(source.configFile), ...store });
   writeFileSync(wrong, readFileSync(right, 'utf8').replace(source.password, wrongPassword));
   const keyLine = `${key.export({ type: 'pkcs8', format: 'pem' })}`.split('\n')[1]!;
-  return { right, wrong, stored: [source.password, keyLine], neverStored: [passphrase, wrongPassword] };
+  return { right, wrong, secrets: [source.password, keyLine, passphrase, wrongPassword] };
 }
 
 /**
@@ -143,20 +142,25 @@ async function check(
     places.filter(([, content]) => encodings(text).some((each) => content.includes(each))).map(([place]) => place);
 
   // The search covers something: these places mention the link.
-  for (const place of [/\.audit$/, /^log$/, /^metrics/, /^metadata dump/, /bundle\/milena-debug/])
+  for (const place of [
+    /\.audit$/,
+    /^log$/,
+    /^metrics/,
+    /^metadata dump/,
+    /__cluster_metadata-0/,
+    /bundle\/milena-debug/,
+  ])
     expect(
       places.some(([name, content]) => place.test(name) && /prod(?!uc)/.test(content)),
       `nothing in ${place} names the link`,
     );
-  for (const secret of configs.stored) {
-    const found = having(secret);
-    expect(found.length > 0, 'the search misses a secret in the metadata log');
-    deepStrictEqual(
-      found.filter((place) => !place.includes('/__cluster_metadata-0/')),
-      [],
-    );
-  }
-  for (const secret of configs.neverStored) deepStrictEqual(having(secret), []);
+  for (const secret of configs.secrets) deepStrictEqual(having(secret), []);
+  const key = readFileSync(join(cluster.data, 'mirror.key'), 'utf8').trim();
+  expect(having(key).length > 0, 'the search misses the encryption key');
+  deepStrictEqual(
+    having(key).filter((place) => !/\/(mirror\.key|broker-\d+\.properties)$/.test(place)),
+    [],
+  );
   return `searched ${places.length} files and responses`;
 }
 

@@ -6,7 +6,7 @@ import { loadConfig, propertiesText, type NodeConfig } from '@milena/config';
 import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
 import type { ProcessRole } from '@milena/model';
 import type { Seed } from '@milena/seed';
-import type { SecurityDirectory } from '../commands/security/security-directory';
+import { SecurityDirectory } from '../commands/security/security-directory';
 import { devNodeDirectory } from './dev-directories';
 import { DEV_KINDS } from './dev-kinds';
 import { isExposed, nodeListeners } from './dev-listeners';
@@ -50,16 +50,18 @@ export function writeNodeConfigs(
     ...(options.tiered && tieredStorageKeys(options.data)),
   };
   mkdirSync(options.data, { recursive: true });
+  const brokerKeys = new SecurityDirectory(options.data).brokerKeys();
   return DEV_KINDS.flatMap(({ role, group }) =>
     state[group].map(({ id, listeners: stored }: DevNodeState) => {
       const { keys, listeners } = nodeListeners(role, stored, options, settings);
       const dir = devNodeDirectory(options.data, role, id);
       const configFile = `${dir}.properties`;
-      const own = { 'process.roles': role, 'node.id': `${id}`, 'log.dirs': dir };
+      const own = { 'process.roles': role, 'node.id': `${id}`, 'log.dirs': dir, ...(role === 'broker' && brokerKeys) };
       const security = secured?.serverKeys({ name: `${role}-${id}`, clients: 'PLAINTEXT' });
       writeFileSync(
         configFile,
         `# Written by milena dev at each start.\n${propertiesText({ ...own, ...security, ...common, ...keys })}`,
+        { mode: 0o600 },
       );
       const loaded = loadConfig({ file: configFile, environment, hostname: hostname() });
       if (!loaded.ok) throw new CommandFailure(2, loaded.problems.join('\n'));

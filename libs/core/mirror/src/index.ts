@@ -5,6 +5,7 @@ export { pairBatches, type BatchPair, type FetchedRange } from './verify/pair-ba
 export { PartitionComparison } from './verify/partition-comparison';
 export { selectBatches, type SelectedBatches } from './select-batches';
 export { linkCoordinator } from './link-coordinator';
+export { ENCRYPTED_SECRET_PREFIX, linkSecrets, withLinkSecrets } from './link-secrets';
 export { nextLinkState, nextTopicState } from './state-transitions';
 export { MIRROR_PRODUCER_IDS_FROM } from './mirror-producer-ids';
 export { readOnlyMirrorError } from './read-only-mirror-error';

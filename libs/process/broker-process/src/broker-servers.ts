@@ -29,7 +29,7 @@ import type { MetadataSource } from './metadata-source';
 import type { OpenedLogs } from './open-logs';
 import type { RemoteStores } from './open-remote-stores';
 import type { RequestGate } from './request-gate';
-import { SOURCE_ACCESS } from './source-access';
+import { createSourceAccess } from './source-access';
 
 /** Maximum size of an inter-broker gRPC message. A single record batch may exceed every fetch limit. */
 const PEER_MESSAGE_BYTES_MAX = 128 * 1024 * 1024;
@@ -91,7 +91,7 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
     serviceHost: grpc,
     ...logs,
     ...options.remoteStores,
-    sourceAccess: SOURCE_ACCESS,
+    sourceAccess: createSourceAccess(config),
     stateDir: config.metadataDir,
     abandonedReplicas: readAbandonedReplicas(platform, config.metadataDir),
     requestHandler: (context) =>

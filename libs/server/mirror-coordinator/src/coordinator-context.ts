@@ -15,6 +15,6 @@ export interface CoordinatorContext extends ControllerCaller {
     GroupCoordinators,
     'locate' | 'partitionFor' | 'committedGroups' | 'latestGroups' | 'awaitWrites' | 'commitWithoutMember'
   >;
-  readonly sourceClients: Pick<SourceClients, 'use' | 'probe'>;
+  readonly sourceClients: Pick<SourceClients, 'use' | 'probe' | 'encrypt'>;
   readonly peers: Pick<BrokerPeers, 'call'>;
 }

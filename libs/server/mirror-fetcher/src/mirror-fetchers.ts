@@ -41,7 +41,7 @@ export class MirrorFetchers implements BrokerModule {
 
   constructor(private readonly options: MirrorFetchersOptions) {
     const { platform, config, sourceAccess, leaders } = options;
-    const sources = new SourceClients({ platform, access: sourceAccess });
+    const sources = new SourceClients({ platform, nodeId: config.nodeId, access: sourceAccess });
     this.sources = sources;
     const failureWarning = new RateLimitedWarning({
       logger: platform.logger,

@@ -20,8 +20,12 @@ describe('SourceClients', () => {
   beforeEach(() => {
     cluster = new FakeCluster();
     const { platform, connector } = cluster.client().options;
-    const access = { connector: () => connector, scramHashes: () => unreachable('no SASL' as never) };
-    clients = new SourceClients({ platform, access });
+    const access = {
+      connector: () => connector,
+      scramHashes: () => unreachable('no SASL' as never),
+      cipher: undefined,
+    };
+    clients = new SourceClients({ platform, nodeId: 1, access });
   });
 
   it('replaces the client only when a later version of the link has another connection', async () => {

@@ -2,6 +2,7 @@ import { KafkaClient } from '@milena/kafka-client';
 import type { MirrorConnection, MirrorLink } from '@milena/metadata';
 import { failure, type Result, type Uuid } from '@milena/model';
 import type { Platform, Timer } from '@milena/platform';
+import { decryptSecrets, encryptSecrets } from './secret-encryption';
 import type { SourceAccess } from './source-access';
 
 /** The client id that the source sees, and by which its operators can set a quota. */
@@ -13,6 +14,7 @@ const UNUSED_MS_MAX = 60_000;
 
 export interface SourceClientsOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'compressor'>;
+  readonly nodeId: number;
   /** Undefined on a broker that cannot open connections to other clusters. */
   readonly access: SourceAccess | undefined;
 }
@@ -38,9 +40,12 @@ export class SourceClients {
    * deleted or its connection settings change, and after a minute without a user. `work` must not close or retain it.
    */
   async use<T>(link: MirrorLink, work: (client: KafkaClient) => Promise<Result<T>>): Promise<Result<T>> {
-    const known = this.#shared.get(link.id);
-    if (known !== undefined) this.#closeIfOutdated(known, link);
-    const shared = this.#shared.get(link.id) ?? this.#share(link);
+    let shared = this.#current(link);
+    if (shared === undefined) {
+      const connection = await this.#decrypt(link.settings.connection);
+      if (!connection.ok) return connection;
+      shared = this.#current(link) ?? this.#share(link, connection.value);
+    }
     if (shared === undefined) return this.#unavailable();
     shared.expiry?.cancel();
     shared.users += 1;
@@ -55,7 +60,9 @@ export class SourceClients {
 
   /** Calls `work` with a temporary client that accepts any cluster id, to test settings before a link has them. */
   async probe<T>(connection: MirrorConnection, work: (client: KafkaClient) => Promise<Result<T>>): Promise<Result<T>> {
-    const client = this.#createClient(connection, undefined);
+    const decrypted = await this.#decrypt(connection);
+    if (!decrypted.ok) return decrypted;
+    const client = this.#createClient(decrypted.value, undefined);
     if (client === undefined) return this.#unavailable();
     this.#probes.add(client);
     try {
@@ -64,6 +71,11 @@ export class SourceClients {
       this.#probes.delete(client);
       client.close();
     }
+  }
+
+  /** Returns a connection as a link stores it, with encrypted secrets. Fails with INVALID_CONFIG without the key. */
+  encrypt(connection: MirrorConnection): Promise<Result<MirrorConnection>> {
+    return encryptSecrets(connection, this.options.access?.cipher);
   }
 
   /** Closes the clients of the links that were deleted, or whose connection settings have changed. */
@@ -77,8 +89,19 @@ export class SourceClients {
     for (const client of this.#probes) client.close();
   }
 
-  #share(link: MirrorLink): SharedClient | undefined {
-    const client = this.#createClient(link.settings.connection, link.sourceClusterId);
+  #decrypt(connection: MirrorConnection): Promise<Result<MirrorConnection>> {
+    const { access, nodeId } = this.options;
+    return decryptSecrets(connection, { cipher: access?.cipher, nodeId });
+  }
+
+  #current(link: MirrorLink): SharedClient | undefined {
+    const known = this.#shared.get(link.id);
+    if (known !== undefined) this.#closeIfOutdated(known, link);
+    return this.#shared.get(link.id);
+  }
+
+  #share(link: MirrorLink, connection: MirrorConnection): SharedClient | undefined {
+    const client = this.#createClient(connection, link.sourceClusterId);
     if (client === undefined) return undefined;
     const shared = { client, link, users: 0, expiry: undefined };
     this.#shared.set(link.id, shared);

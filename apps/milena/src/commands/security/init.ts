@@ -76,6 +76,7 @@ export async function initCommand(
     ),
     'schema.registry.advertised.host': host,
     ...dir.serverKeys({ name: 'node-1', clients: 'CLIENTS' }),
+    ...dir.brokerKeys(),
     ...(replicationFactor !== undefined &&
       Object.fromEntries(
         [...INTERNAL_TOPIC_KEYS, 'schema.registry.topic'].map((keys) => [

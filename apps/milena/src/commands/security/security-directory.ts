@@ -106,6 +106,12 @@ export class SecurityDirectory {
     return `${key}${certificate}`;
   }
 
+  /** Returns the config that only brokers get: the key of mirror links, which the first call writes to `mirror.key`. */
+  brokerKeys(): Record<string, string> {
+    if (!existsSync(this.path('mirror.key'))) this.write('mirror.key', `${newPassword()}\n`);
+    return { 'mirror.link.encryption.key': readFileSync(this.path('mirror.key'), 'utf8').trim() };
+  }
+
   /** Returns the bootstrap metadata records that create the admin user in a new cluster. */
   adminRecords(): readonly Buffer[] {
     return [addScramRecord(this.adminScramOption())];

@@ -84,4 +84,13 @@ export const FIELD_READERS = {
 };
 
 /** The names of the message-typed fields that may be unset. */
-export const OPTIONAL_FIELDS = ['after', 'failure', 'node', 'preflight', 'sasl', 'tls', 'viewer'] as const;
+export const OPTIONAL_FIELDS = [
+  'after',
+  'failure',
+  'node',
+  'preflight',
+  'sasl',
+  'storedConnection',
+  'tls',
+  'viewer',
+] as const;

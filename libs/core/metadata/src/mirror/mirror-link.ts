@@ -2,7 +2,10 @@ import type { Endpoint, Uuid } from '@milena/model';
 import { SCRAM_MECHANISMS } from '../scram-credential';
 import type { MirrorPromotion } from './mirror-topic';
 
-/** How brokers connect to the source cluster of a link. `password` and `privateKeyPem` are secrets. */
+/**
+ * How brokers connect to the source cluster of a link. `password` and `privateKeyPem` are secrets, which a link stores
+ * encrypted (decision 103).
+ */
 export interface MirrorConnection {
   readonly bootstrapServers: readonly Endpoint[];
   /** Undefined for a listener without TLS. */
@@ -17,7 +20,7 @@ export interface MirrorTls {
   readonly caCertificatesPem: string;
   /** The client certificate chain; empty without mutual TLS. */
   readonly certificatePem: string;
-  /** The unencrypted key of the client certificate; empty without mutual TLS. */
+  /** The key of the client certificate, without a passphrase; empty without mutual TLS. */
   readonly privateKeyPem: string;
   readonly verifiesHostname: boolean;
 }

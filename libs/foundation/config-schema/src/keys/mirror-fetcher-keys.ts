@@ -9,6 +9,12 @@ const OWN = {
 
 /** How the leader of a mirror partition fetches from the source cluster. */
 export const MIRROR_FETCHER_KEYS = {
+  'mirror.link.encryption.key': {
+    ...OWN,
+    type: 'password',
+    sensitive: true,
+    doc: 'Secret with which brokers encrypt the passwords and private keys of mirror links in the metadata log. A link that has one needs the same value on all brokers. Give it to no other node.',
+  },
   'mirror.fetch.max.bytes': {
     ...OWN,
     default: '33554432',

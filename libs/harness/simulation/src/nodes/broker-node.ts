@@ -387,6 +387,7 @@ export class BrokerNode implements WatchedBroker {
         scramHashes: () => {
           throw new Error('no simulated link has SASL');
         },
+        cipher: undefined,
       },
       requestHandler: (context) => {
         const { port } = this.options;

@@ -21,6 +21,7 @@ import { createVirtualTime } from '@milena/platform/testing';
 import { ClusterFixture, testUuid, TOPIC, type ClusterFixtureOptions } from '@milena/replica-manager/testing';
 import type { BrokerServer } from '../broker-server';
 import { BrokerFixture, createBrokerServer } from './broker-fixture';
+import { fakeCipher } from './fake-cipher';
 
 const SOURCE_CLUSTER_ID = testUuid(8);
 
@@ -60,6 +61,10 @@ export class MirrorFixture extends ClusterFixture<BrokerServer> {
   readonly hung = new Set<number>();
   /** The requests that the source has received. */
   readonly requests: { readonly apiKey: number; readonly brokerId: number; readonly bytes: number }[] = [];
+  /** The `mirror.link.encryption.key` with which each broker starts. */
+  readonly linkKeys = new Map<number, string>();
+  /** The private keys that the links have used. The fixture has no TLS. */
+  readonly privateKeys = new Set<string>();
   readonly #handlers = new WeakMap<BrokerServer, RequestHandler>();
   readonly #rewrites = new Map<number, Rewrite>();
 
@@ -69,13 +74,19 @@ export class MirrorFixture extends ClusterFixture<BrokerServer> {
   ) {
     const time = createVirtualTime();
     super(
-      (broker) =>
-        createBrokerServer(broker, {
-          connector: () => ({
-            connect: ({ host }, handlers) => this.#connect(Number(host.slice(4)), handlers, broker.platform.timers),
-          }),
+      (broker) => {
+        const secret = this.linkKeys.get(broker.config.nodeId);
+        return createBrokerServer(broker, {
+          connector: (tls) => {
+            if (tls !== undefined) this.privateKeys.add(tls.privateKeyPem);
+            return {
+              connect: ({ host }, handlers) => this.#connect(Number(host.slice(4)), handlers, broker.platform.timers),
+            };
+          },
           scramHashes: () => unreachable('the fixture has no SASL' as never),
-        }),
+          cipher: secret === undefined ? undefined : fakeCipher(secret),
+        });
+      },
       { ...options, time },
     );
     this.source = new BrokerFixture({ clusterId: SOURCE_CLUSTER_ID, ...sourceOptions, time });

@@ -15,7 +15,7 @@ const SETTINGS: MirrorLinkSettings = {
   connection: {
     bootstrapServers: [{ host: 'source', port: 9092 }],
     tls: undefined,
-    sasl: { mechanism: 'PLAIN', username: 'link', password: 'hunter2' },
+    sasl: { mechanism: 'PLAIN', username: 'link', password: 'milena-encrypted:hunter2' },
   },
   topics: { include: ['.*'], exclude: [] },
   groups: { include: [], exclude: [] },
@@ -54,6 +54,18 @@ async function setUp() {
       cluster.send(101, changeMirrorStateRpc, { ...COMMON, linkId, topicIds: [], change }, origin),
   };
 }
+
+it('rejects a link whose secrets are not encrypted', async () => {
+  const { cluster, image } = await setUp();
+  const sasl = { mechanism: 'PLAIN', username: 'link', password: 'hunter2' } as const;
+  const tls = { caCertificatesPem: '', certificatePem: 'chain', privateKeyPem: 'key', verifiesHostname: true };
+  for (const clear of [{ sasl }, { tls }]) {
+    const settings = { ...SETTINGS, connection: { ...SETTINGS.connection, ...clear } };
+    const request = { ...COMMON, name: 'clear', sourceClusterId: 's', settings };
+    expect(JSON.stringify(await cluster.call(101, createMirrorLinkRpc, request))).toContain('not encrypted');
+  }
+  expect(image().mirrorLinks.size).toBe(1);
+});
 
 describe('a change of a whole link', () => {
   it('is finished by the next controller, without a retry', async () => {

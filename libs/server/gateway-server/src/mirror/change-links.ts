@@ -2,6 +2,7 @@
 import { resourceId, topicName, type AdminCall, type AdminRequest, type AdminResponse } from '@milena/admin-api';
 import { createMirrorLinkRpc, deleteMirrorLinkRpc, updateMirrorLinkRpc } from '@milena/cluster-protocol';
 import type { MirrorConnection } from '@milena/metadata';
+import { withLinkSecrets } from '@milena/mirror';
 import { failure, isLoopbackHost, success, ZERO_UUID } from '@milena/model';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { MirrorService } from '@milena/proto/admin/mirror';
@@ -10,7 +11,7 @@ import { changeMirrors } from './change-mirrors';
 import { readScope } from './link-scope';
 import { applySettings, DEFAULT_SETTINGS } from './link-settings';
 import { storedLinkMessage } from './mirror-messages';
-import { acceptFindings, testSource } from './test-source';
+import { acceptFindings, storedSettings, testSource } from './test-source';
 
 type Service = typeof MirrorService;
 
@@ -32,7 +33,8 @@ export async function createMirrorLink(
   const settings = applied.value;
   const { validateOnly } = request;
   // No broker connects anywhere for a link that the controller would reject, such as one whose name is taken.
-  const untested = { name, sourceClusterId: 'untested', settings, validateOnly: true };
+  const withoutSecrets = { ...settings, connection: withLinkSecrets(settings.connection, []) };
+  const untested = { name, sourceClusterId: 'untested', settings: withoutSecrets, validateOnly: true };
   const checked = await changeMirrors(context, createMirrorLinkRpc, untested, call);
   if (!checked.ok) return checked;
   const source = await testSource(context, { image, settings, subject: { linkId: '', names: [] } }, call);
@@ -43,7 +45,7 @@ export async function createMirrorLink(
   const written = await changeMirrors(
     context,
     createMirrorLinkRpc,
-    { name, sourceClusterId, settings, validateOnly },
+    { name, sourceClusterId, settings: storedSettings(settings, source.value), validateOnly },
     call,
   );
   if (!written.ok) return written;
@@ -81,13 +83,14 @@ export async function updateMirrorLink(
   const hasConnection = request.settings?.connection !== undefined;
   const source = hasConnection
     ? await testSource(context, { image, settings, subject: undefined }, call)
-    : success({ clusterId: link.sourceClusterId });
+    : success({ clusterId: link.sourceClusterId, storedConnection: undefined });
   if (!source.ok) return source;
   if (source.value.clusterId !== link.sourceClusterId) {
     const message = `mirror link '${link.name}' mirrors cluster ${link.sourceClusterId}, but these brokers belong to cluster ${source.value.clusterId}; create another link for them`;
     return failure('INCONSISTENT_CLUSTER_ID', message);
   }
-  const change = { linkId: link.id, linkVersion: link.version, settings, validateOnly };
+  const stored = storedSettings(settings, source.value);
+  const change = { linkId: link.id, linkVersion: link.version, settings: stored, validateOnly };
   const written = await changeMirrors(context, updateMirrorLinkRpc, change, call);
   if (!written.ok) return written;
   return success({

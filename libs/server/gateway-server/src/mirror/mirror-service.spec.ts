@@ -146,6 +146,20 @@ describe('links', () => {
     expect(JSON.stringify(response)).not.toContain('secret');
   });
 
+  it('send the controller only the secrets that a broker has encrypted', async () => {
+    const fixture = await cluster(
+      served(mirrorCoordinatorRpcs.testMirrorSource, (sent) => {
+        const storedConnection = { ...sent.connection, sasl: { ...sent.connection.sasl!, password: 'encrypted' } };
+        return success({ rejection: '', clusterId: 'source', topics: [], findings: [], storedConnection });
+      }),
+    );
+    const requests = [accepted(fixture, createMirrorLinkRpc), accepted(fixture, updateMirrorLinkRpc)];
+    await fixture.call('MirrorService/CreateMirrorLink', request);
+    await fixture.call('MirrorService/UpdateMirrorLink', { name, settings: { connection } });
+    const passwords = requests.flat().map((each) => each.settings.connection.sasl?.password);
+    expect(passwords).toEqual(['', 'encrypted', 'encrypted']);
+  });
+
   it('are created despite a blocking finding only if the request accepts it', async () => {
     const fixture = await cluster(finds('theirs'));
     const requests = accepted(fixture, createMirrorLinkRpc);

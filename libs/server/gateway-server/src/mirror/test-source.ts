@@ -44,6 +44,15 @@ export async function testSource(
   return failure('BROKER_NOT_AVAILABLE', 'no broker is available to connect to the source cluster');
 }
 
+/** Returns the tested settings with the secrets that the broker has encrypted. The controller rejects other secrets. */
+export function storedSettings(
+  settings: MirrorLinkSettings,
+  { storedConnection }: Pick<Plain<TestMirrorSourceResponse>, 'storedConnection'>,
+): MirrorLinkSettings {
+  if (storedConnection === undefined) return settings;
+  return { ...settings, connection: { tls: undefined, sasl: undefined, ...storedConnection } };
+}
+
 /** Runs the preflight check for the promotion of the named topics, or of the whole link. */
 export async function promotionFindings(
   context: GatewayContext,

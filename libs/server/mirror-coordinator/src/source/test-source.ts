@@ -1,7 +1,7 @@
 import type { Plain } from '@milena/cluster-protocol';
 import type { KafkaClient } from '@milena/kafka-client';
 import { compileTopicSelector, incompleteCheckFinding } from '@milena/mirror';
-import { failure, isClusterId, success, ZERO_UUID, type Result } from '@milena/model';
+import { failure, isClusterId, success, ZERO_UUID, type Failure, type Result } from '@milena/model';
 import { TimeSlicer } from '@milena/platform';
 import type * as Rpc from '@milena/proto/broker/broker_mirror_coordinator';
 import { clipMessage } from '../link-report';
@@ -22,16 +22,21 @@ export async function testSource(
   context: PreflightContext,
   request: Plain<Rpc.TestMirrorSourceRequest>,
 ): Promise<Response> {
-  const connection = { tls: undefined, sasl: undefined, ...request.connection };
-  const tested = await context.sourceClients.probe(connection, async (client) => {
+  const given = { tls: undefined, sasl: undefined, ...request.connection };
+  const isStored = (request.preflight?.linkId ?? '') !== '';
+  const stored = isStored ? success(given) : await context.sourceClients.encrypt(given);
+  if (!stored.ok) return rejection(stored.error);
+  const tested = await context.sourceClients.probe(stored.value, async (client) => {
     const timer = context.platform.timers.after(TIMEOUT_MS, () => client.close());
     const result = await examine(context, client, request);
     timer.cancel();
     return result;
   });
-  return tested.ok
-    ? { ...tested.value, rejection: '' }
-    : { rejection: clipMessage(tested.error.message), clusterId: '', topics: [], findings: [] };
+  return tested.ok ? { ...tested.value, storedConnection: stored.value, rejection: '' } : rejection(tested.error);
+}
+
+function rejection({ message }: Failure): Response {
+  return { rejection: clipMessage(message), clusterId: '', topics: [], findings: [] };
 }
 
 async function examine(

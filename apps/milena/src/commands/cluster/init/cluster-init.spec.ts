@@ -117,6 +117,7 @@ describe('milena cluster init', () => {
         .toSorted();
     for (const secret of [password, keyLine('operator/ca.key'), keyLine('operator/operator.pem')])
       expect(having(secret)).toEqual([]);
+    expect(having(read('operator/mirror.key').trim())).toEqual(['b1', 'b2', 'b3']);
     expect(having('saltedpassword')).toEqual(['c1', 'c2', 'c3']);
     expect(globSync(path('**')).filter((name) => (statSync(name).mode & 0o077) !== 0)).toEqual([]);
   });

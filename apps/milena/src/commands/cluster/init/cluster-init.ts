@@ -49,14 +49,17 @@ export async function clusterInit(
   if (collisions.length > 0) throw new CommandFailure(2, collisions.join('\n'));
 
   await directory.writeOperator(plan);
+  const brokerKeys = directory.operator.brokerKeys();
+  const withKeys = (node: PlannedNode, properties: Properties): Properties =>
+    node.role === 'broker' ? { ...brokerKeys, ...properties } : properties;
   for (const { node, properties, existing } of nodes)
-    if (existing === undefined) await directory.writeNode(node, properties, plan.state);
+    if (existing === undefined) await directory.writeNode(node, withKeys(node, properties), plan.state);
 
   const warnings = [
     ...nodes.flatMap((each) => each.warnings),
     ...layoutWarnings(plan),
     ...nodes.flatMap(({ node, properties, existing }) =>
-      differenceWarnings(directory.nodePath(node), existing, properties),
+      differenceWarnings(directory.nodePath(node), existing, withKeys(node, properties)),
     ),
     ...removalWarnings(plan, directory),
   ];

@@ -138,6 +138,7 @@ describe('the coordinator of a link', () => {
     expect(await test()).toEqual({
       rejection: '',
       clusterId: LINK.sourceClusterId,
+      storedConnection: LINK.settings.connection,
       topics: [{ name: 'events', partitionCount: 1 }],
       findings: [],
     });
