@@ -35,8 +35,8 @@ function withAttributes(attributes: number, producerId = -1n): Buffer {
 
 const emptied = (bytes: Buffer) => emptyBatch(bytes, readBatchHeader(bytes));
 
-function withUnsafeTimestamp(bytes = batch(14, 4)): Buffer {
-  bytes.writeBigInt64BE(2n ** 53n, 35);
+function withUnsafeProducerId(bytes = batch(14, 4)): Buffer {
+  bytes.writeBigInt64BE(2n ** 53n, 43);
   return withValidCrc(bytes);
 }
 
@@ -60,14 +60,14 @@ describe('selectBatches', () => {
     ['a lower epoch', [batch(20, 3)], { kind: 'invalid', offset: 20 }],
     ['an overlap', [batch(13, 4)], { kind: 'invalid', offset: 14, message: expect.stringContaining('overlaps') }],
     ['a short message of format v1', [batch(14, 4, 1).subarray(0, 34)], { kind: 'invalid', offset: 14 }],
-    ['an intact batch with a timestamp of 2^53', [withUnsafeTimestamp()], { kind: 'invalid', offset: 14 }],
-    ['an empty batch with a timestamp of 2^53', [withUnsafeTimestamp(emptied(batch(14, 4)))], { kind: 'invalid' }],
+    ['an intact batch with a producer id of 2^53', [withUnsafeProducerId()], { kind: 'invalid', offset: 14 }],
+    ['an empty batch with a producer id of 2^53', [withUnsafeProducerId(emptied(batch(14, 4)))], { kind: 'invalid' }],
     ['a message of format v0', [batch(14, 4, 0)], { kind: 'invalid', offset: 14 }],
     ['a compressed marker', [withAttributes(CONTROL | GZIP)], { kind: 'invalid' }],
     ['a marker of producer -2', [withAttributes(CONTROL, -2n)], { kind: 'invalid' }],
     ['a transaction of producer -2', [withAttributes(TRANSACTIONAL, -2n)], { kind: 'invalid' }],
-    ['a timestamp of 2^53 with a wrong CRC', [withUnsafeTimestamp().fill(0, 17, 21)], { kind: 'corrupt' }],
-    ['a timestamp of 2^53 in an incomplete batch', [withUnsafeTimestamp().subarray(0, -1)], { kind: 'corrupt' }],
+    ['a producer id of 2^53 with a wrong CRC', [withUnsafeProducerId().fill(0, 17, 21)], { kind: 'corrupt' }],
+    ['a producer id of 2^53 in an incomplete batch', [withUnsafeProducerId().subarray(0, -1)], { kind: 'corrupt' }],
     ['a length below that of a header, with the CRC of no bytes', [withLength(9).fill(0, 17, 21)], { kind: 'corrupt' }],
     ['an unknown format', [batch(14, 4, 77)], { kind: 'corrupt' }],
   ])('stops before %s', (_name, rest, obstacle) => {

@@ -77,7 +77,7 @@ function readNext(
   if (bytes.length < BATCH_HEADER_BYTES) return undefined;
   const header = tryReadBatchHeader(bytes);
   if (header === undefined && isIntact(bytes))
-    return invalid('has a header that Milena cannot store, such as a timestamp or producer id above 2^53');
+    return invalid('has a header that Milena cannot store, such as a producer id above 2^53');
   if (header === undefined) return { kind: 'corrupt', message: `The source's batch at offset ${at} is malformed.` };
   if (header.sizeInBytes > bytes.length) return undefined;
   const { baseOffset, nextOffset, partitionLeaderEpoch: epoch } = header;

@@ -1,5 +1,5 @@
 import { maxOffset, type Offset, type TimestampMs } from '@milena/model';
-import { decodeRecords, deleteHorizonOf, type BatchHeader } from '@milena/record-batch';
+import { clampTimestamp, decodeRecords, deleteHorizonOf, type BatchHeader } from '@milena/record-batch';
 import type { LogSegment } from './segments/log-segment';
 
 /** The offset and timestamp of a record found by a timestamp lookup. */
@@ -19,7 +19,7 @@ export function findInBatch(
   if (header.maxTimestamp < timestamp || header.lastOffset < start) return undefined;
   if (header.compression !== 'none') {
     const isFirst = header.baseTimestamp >= timestamp && deleteHorizonOf(header) === undefined;
-    const exact = isFirst ? header.baseTimestamp : header.maxTimestamp;
+    const exact = isFirst ? clampTimestamp(header.baseTimestamp) : header.maxTimestamp;
     return { offset: maxOffset(header.baseOffset, start), timestamp: exact, compressedBatch: bytes() };
   }
   const record = decodeRecords(bytes()).find((each) => each.timestamp >= timestamp && each.offset >= start);

@@ -1,5 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
-import { NO_TIMESTAMP, offset, ZERO_OFFSET, type Offset, type ProducerId, type TimestampMs } from '@milena/model';
+import { offset, ZERO_OFFSET, type Int64, type Offset, type ProducerId, type TimestampMs } from '@milena/model';
+import { clampTimestamp } from './record-timestamps';
 
 /** Size of the header of a version 2 batch, in bytes. */
 export const BATCH_HEADER_BYTES = 61;
@@ -60,7 +61,9 @@ export interface BatchHeader {
   readonly lastOffsetDelta: number;
   readonly lastOffset: Offset;
   readonly nextOffset: Offset;
-  readonly baseTimestamp: TimestampMs;
+  /** Exact, because the timestamps of the records are relative to it. */
+  readonly baseTimestamp: Int64;
+  /** Clamped to the safe integers. */
   readonly maxTimestamp: TimestampMs;
   readonly producerId: ProducerId;
   readonly producerEpoch: number;
@@ -97,11 +100,17 @@ function int64At(buffer: Buffer, at: number, outOfRange?: number): number {
   return outOfRange;
 }
 
+/** Reads any int64. */
+export function exactInt64At(buffer: Buffer, at: number): Int64 {
+  const value = int64At(buffer, at, Infinity);
+  return value === Infinity ? buffer.readBigInt64BE(at) : value;
+}
+
 /**
  * Reads the header of the version 2 batch at `position`. Only the 61 header bytes must be in `buffer`; the caller
  * checks that `sizeInBytes` fits, as `batchesOf` does. Throws MalformedInput for another magic, a length smaller than
- * the header, negative counts or offsets, and 64-bit values that are not safe integers (except the base timestamp of a
- * LogAppendTime batch, which then reads as -1). Does not verify the CRC.
+ * the header, negative counts or offsets, and offsets or a producer id that are not safe integers. Does not verify
+ * the CRC.
  */
 export function readBatchHeader(buffer: Buffer, position = 0): BatchHeader {
   // Runs for every batch written or read: one bounds check for all fields, then plain reads.
@@ -119,9 +128,6 @@ export function readBatchHeader(buffer: Buffer, position = 0): BatchHeader {
     throw new MalformedInput(`invalid batch header at position ${position}`);
   }
   const isLogAppendTime = (attributes & BATCH_ATTRIBUTE.logAppendTime) !== 0;
-  // Kafka leaves the producer's base timestamp in a LogAppendTime batch, where no reader uses it.
-  const unusedTimestamp =
-    isLogAppendTime && (attributes & BATCH_ATTRIBUTE.deleteHorizon) === 0 ? NO_TIMESTAMP : undefined;
   return {
     baseOffset: offset(base),
     sizeInBytes,
@@ -136,8 +142,8 @@ export function readBatchHeader(buffer: Buffer, position = 0): BatchHeader {
     lastOffsetDelta,
     lastOffset: endingAt(base + lastOffsetDelta, position),
     nextOffset: endingAt(base + lastOffsetDelta + 1, position),
-    baseTimestamp: int64At(buffer, position + BATCH_FIELD.baseTimestamp, unusedTimestamp) as TimestampMs,
-    maxTimestamp: int64At(buffer, position + BATCH_FIELD.maxTimestamp) as TimestampMs,
+    baseTimestamp: exactInt64At(buffer, position + BATCH_FIELD.baseTimestamp),
+    maxTimestamp: clampTimestamp(exactInt64At(buffer, position + BATCH_FIELD.maxTimestamp)),
     producerId: int64At(buffer, position + BATCH_FIELD.producerId) as ProducerId,
     producerEpoch: int16At(buffer, position + BATCH_FIELD.producerEpoch),
     baseSequence: int32At(buffer, position + BATCH_FIELD.baseSequence),

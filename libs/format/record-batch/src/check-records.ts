@@ -1,6 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
-import { failure, NO_TIMESTAMP, success, type Failure, type Steps, type TimestampMs } from '@milena/model';
+import { failure, NO_TIMESTAMP, success, type Failure, type Int64, type Steps } from '@milena/model';
 import type { BatchHeader, TimestampType } from './batch-header';
+import { addInt64, clampTimestamp } from './record-timestamps';
 import { walkRecordsInSteps, type WalkedRecord } from './record-walk';
 
 /** The rules that a topic's config imposes on every record. */
@@ -44,7 +45,7 @@ const APPEND_TIME = 'a producer must not set the timestamp type to LogAppendTime
 
 function timestampError(timestamp: number, header: BatchHeader, rules: RecordRules): string | undefined {
   if (rules.timestampType === 'CreateTime' && timestamp !== NO_TIMESTAMP) {
-    const isAllowed = timestamp >= rules.oldest && timestamp <= rules.newest && Number.isSafeInteger(timestamp);
+    const isAllowed = timestamp >= rules.oldest && timestamp <= rules.newest;
     return isAllowed ? undefined : TIMESTAMP_OUT_OF_RANGE;
   }
   return header.timestampType === 'LogAppendTime' ? APPEND_TIME : undefined;
@@ -55,11 +56,7 @@ function timestampError(timestamp: number, header: BatchHeader, rules: RecordRul
  * header's count, have consecutive offsets and satisfy the topic's rules. Returns their largest timestamp, or -1 if
  * none has one. Errors: INVALID_TIMESTAMP if any record has an invalid timestamp, otherwise INVALID_RECORD.
  */
-export function* checkRecords(
-  records: Buffer,
-  header: BatchHeader,
-  rules: RecordRules,
-): Steps<BatchResult<TimestampMs>> {
+export function* checkRecords(records: Buffer, header: BatchHeader, rules: RecordRules): Steps<BatchResult<Int64>> {
   const rejected: RejectedRecord[] = [];
   let rejectedCount = 0;
   const reject = (index: number, message: string): void => {
@@ -67,7 +64,7 @@ export function* checkRecords(
     if (rejectedCount <= REJECTED_RECORDS_MAX) rejected.push({ index, message });
   };
   let isUntimely = false;
-  let maxTimestamp: number = NO_TIMESTAMP;
+  let maxTimestamp: Int64 = NO_TIMESTAMP;
   const bodyBytesMax = header.compression === 'none' ? Infinity : rules.decompressedRecordBytesMax;
   const check = ({ index, timestampDelta, hasKey, bodyBytes }: WalkedRecord): void => {
     // As in Kafka, a record that is too large fails the batch at once, and is not listed as a record error.
@@ -76,22 +73,22 @@ export function* checkRecords(
         `record ${index} has ${bodyBytes} bytes when decompressed, more than max.decompressed.message.bytes (${bodyBytesMax})`,
       );
     }
-    const timestamp = header.baseTimestamp + timestampDelta;
-    if (timestamp > maxTimestamp && timestamp <= Number.MAX_SAFE_INTEGER) maxTimestamp = timestamp;
+    const timestamp = addInt64(header.baseTimestamp, timestampDelta);
+    if (timestamp > maxTimestamp) maxTimestamp = timestamp;
     if (rules.mustHaveKey && !hasKey) return reject(index, NO_KEY);
-    const message = timestampError(timestamp, header, rules);
+    const message = timestampError(clampTimestamp(timestamp), header, rules);
     if (message === undefined) return;
     isUntimely = true;
     reject(index, message);
   };
   try {
-    yield* walkRecordsInSteps(records, header, check, true);
+    yield* walkRecordsInSteps(records, header, check);
   } catch (error) {
     if (error instanceof MalformedInput) return failure('INVALID_RECORD', error.message);
     throw error;
   }
   const [first] = rejected;
-  if (first === undefined) return success(maxTimestamp as TimestampMs);
+  if (first === undefined) return success(maxTimestamp);
   const { error } = failure(
     isUntimely ? 'INVALID_TIMESTAMP' : 'INVALID_RECORD',
     `${rejectedCount} of ${header.recordCount} records were rejected; first error: ${first.message}`,

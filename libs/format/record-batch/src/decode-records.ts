@@ -1,6 +1,7 @@
 import { ByteReader, MalformedInput } from '@milena/bytes';
 import { addOffset, type Offset, type TimestampMs } from '@milena/model';
 import { BATCH_HEADER_BYTES, readBatchHeader, type BatchHeader, type Compression } from './batch-header';
+import { addInt64, clampTimestamp } from './record-timestamps';
 
 /** Thrown by `decodeRecords` for a compressed batch. The caller must first decompress it, with a size limit. */
 export class CompressedBatch extends Error {
@@ -49,13 +50,11 @@ export function readHeaders(reader: ByteReader): LogRecordHeader[] {
   return headers;
 }
 
-/**
- * Reads a record's timestamp. A LogAppendTime batch has it in its header, and the producer's delta may have any value.
- */
+/** Reads a record's timestamp, clamped to the safe integers. A LogAppendTime batch has it in its header. */
 export function readTimestamp(reader: ByteReader, header: BatchHeader): TimestampMs {
-  if (header.timestampType === 'CreateTime') return (header.baseTimestamp + reader.varlong()) as TimestampMs;
-  reader.skipVarlong();
-  return header.maxTimestamp;
+  const delta = reader.varlongExact();
+  if (header.timestampType === 'LogAppendTime') return header.maxTimestamp;
+  return clampTimestamp(addInt64(header.baseTimestamp, delta));
 }
 
 function readRecord(reader: ByteReader, header: BatchHeader): LogRecord {

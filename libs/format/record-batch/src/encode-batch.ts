@@ -31,7 +31,7 @@ export interface NewBatch {
 }
 
 /** Returns the size in bytes of a 64-bit value encoded as a zig-zag varint. */
-export function varintSize(value: number): number {
+function varintSize(value: number): number {
   let rest = value >= 0 ? value * 2 : -value * 2 - 1;
   let size = 1;
   for (; rest >= 0x80; rest /= 0x80) size += 1;

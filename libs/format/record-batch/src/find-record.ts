@@ -1,5 +1,6 @@
 import { addOffset, type Offset, type TimestampMs } from '@milena/model';
 import type { BatchHeader } from './batch-header';
+import { addInt64, clampTimestamp } from './record-timestamps';
 import { walkRecords } from './record-walk';
 
 /** The offset and timestamp of a record. */
@@ -20,7 +21,7 @@ export function findRecord(
   let found: RecordOffsetAndTimestamp | undefined;
   walkRecords(records, header, ({ offsetDelta, timestampDelta }) => {
     const isStamped = header.timestampType === 'LogAppendTime';
-    const timestamp = (isStamped ? header.maxTimestamp : header.baseTimestamp + timestampDelta) as TimestampMs;
+    const timestamp = isStamped ? header.maxTimestamp : clampTimestamp(addInt64(header.baseTimestamp, timestampDelta));
     const place = { offset: addOffset(header.baseOffset, offsetDelta), timestamp };
     if (isWanted(place)) found = place;
     return found !== undefined;

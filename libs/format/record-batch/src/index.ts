@@ -30,6 +30,7 @@ export {
 } from './check-records';
 export { findRecord, type RecordOffsetAndTimestamp } from './find-record';
 export { STORED_RECORDS_BYTES_MAX } from './stored-records-limit';
+export { clampTimestamp } from './record-timestamps';
 export { replaceRecords } from './replace-records';
 export { walkRecords, type WalkedRecord } from './record-walk';
 export { chooseRecords, deleteHorizonOf, emptyBatch, retainRecords, type RetainedRecords } from './retain-records';

@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { runAtOnce, type Steps } from '@milena/model';
+import { runAtOnce, type Int64, type Steps } from '@milena/model';
 import type { BatchHeader } from './batch-header';
 
 /** Size of the smallest record: length, attributes, two deltas, null key, null value, no headers. */
@@ -20,8 +20,7 @@ export interface WalkedRecord {
   /** Index of the record in its batch. It equals the offset delta unless compaction has removed records. */
   index: number;
   offsetDelta: number;
-  /** Infinity if it is out of range, which only a walk that `allowsAnyTimestamp` reports. */
-  timestampDelta: number;
+  timestampDelta: Int64;
   hasKey: boolean;
   /** Start of the key; `keyEnd` is its end. They are equal for a null key. */
   keyStart: number;
@@ -72,6 +71,23 @@ class Cursor {
     throw new MalformedInput(`varint before position ${this.position} is out of range`);
   }
 
+  /** Reads a zig-zag varlong of any value. */
+  varlong(): Int64 {
+    const start = this.position;
+    const value = this.varint(LONG_BITS);
+    if (value !== Infinity) return value;
+    // In two halves, because a bigint operation for each byte would make a large batch stall the event loop.
+    let low = 0;
+    let high = 0;
+    for (let at = this.position - 1; at >= start; at -= 1) {
+      const bits = (this.bytes[at] ?? 0) & 0x7f;
+      if (at < start + 4) low = low * 2 ** 7 + bits;
+      else high = high * 2 ** 7 + bits;
+    }
+    const magnitude = (BigInt(high) << 27n) + BigInt(low >>> 1);
+    return low % 2 === 0 ? magnitude : ~magnitude;
+  }
+
   /** Skips a length-prefixed key or value and returns its length, or -1 if it is null. */
   field(): number {
     const length = this.varint();
@@ -95,8 +111,7 @@ class Cursor {
  * Visits the records in `bytes`, the uncompressed records section of a batch, without copying and reusing one object.
  * Throws MalformedInput for anything that a consumer could not read: a count other than `recordCount`, a wrong length,
  * offset deltas that do not increase or exceed the last one, or trailing bytes. A batch with as many offsets as records
- * therefore has each offset once. `visit` may return true to stop. An out-of-range timestamp delta is malformed unless
- * `allowsAnyTimestamp`, as in a LogAppendTime batch, where no reader uses it.
+ * therefore has each offset once. `visit` may return true to stop.
  */
 export function walkRecords(...walk: Parameters<typeof walkRecordsInSteps>): void {
   runAtOnce(walkRecordsInSteps(...walk));
@@ -105,13 +120,8 @@ export function walkRecords(...walk: Parameters<typeof walkRecordsInSteps>): voi
 /** Does the work of `walkRecords` in steps. */
 export function* walkRecordsInSteps(
   bytes: Buffer,
-  {
-    recordCount,
-    lastOffsetDelta,
-    timestampType,
-  }: Pick<BatchHeader, 'recordCount' | 'lastOffsetDelta' | 'timestampType'>,
+  { recordCount, lastOffsetDelta }: Pick<BatchHeader, 'recordCount' | 'lastOffsetDelta'>,
   visit: (record: Readonly<WalkedRecord>) => boolean | void,
-  allowsAnyTimestamp = timestampType === 'LogAppendTime',
 ): Steps {
   const limit = bytes.length;
   if (recordCount > limit / RECORD_BYTES_MIN) {
@@ -128,10 +138,7 @@ export function* walkRecordsInSteps(
       throw new MalformedInput(`invalid record size ${size}`);
     cursor.end = cursor.position + size;
     cursor.skip(1);
-    record.timestampDelta = cursor.varint(LONG_BITS);
-    if (record.timestampDelta === Infinity && !allowsAnyTimestamp) {
-      throw new MalformedInput(`the timestamp of record ${index} is out of range`);
-    }
+    record.timestampDelta = cursor.varlong();
     record.afterTimestamp = cursor.position;
     const offsetDelta = cursor.varint();
     if (offsetDelta <= record.offsetDelta || offsetDelta > lastOffsetDelta) {

@@ -2,7 +2,7 @@ import { ByteWriter } from '@milena/bytes';
 import { NO_TIMESTAMP, type TimestampMs } from '@milena/model';
 import { computeBatchCrc } from './batch-crc';
 import { BATCH_ATTRIBUTE, BATCH_FIELD, BATCH_HEADER_BYTES, LOG_OVERHEAD_BYTES, type BatchHeader } from './batch-header';
-import { varintSize } from './encode-batch';
+import { addInt64, clampTimestamp } from './record-timestamps';
 import { walkRecords, type WalkedRecord } from './record-walk';
 import { writeInt64 } from './stamp-batch';
 
@@ -40,7 +40,7 @@ export function chooseRecords(
  * Undefined if not set.
  */
 export function deleteHorizonOf(header: Pick<BatchHeader, 'attributes' | 'baseTimestamp'>): TimestampMs | undefined {
-  return (header.attributes & BATCH_ATTRIBUTE.deleteHorizon) === 0 ? undefined : header.baseTimestamp;
+  return (header.attributes & BATCH_ATTRIBUTE.deleteHorizon) === 0 ? undefined : clampTimestamp(header.baseTimestamp);
 }
 
 /**
@@ -66,8 +66,9 @@ export function retainRecords(
     writeInt64(retained, deleteHorizon, BATCH_FIELD.baseTimestamp);
   }
   if (header.timestampType === 'CreateTime') {
-    const newest = places.reduce((delta, each) => Math.max(delta, each.timestampDelta), -Infinity);
-    writeInt64(retained, (header.baseTimestamp + newest) as TimestampMs, BATCH_FIELD.maxTimestamp);
+    const timestamps = places.map(({ timestampDelta }) => addInt64(header.baseTimestamp, timestampDelta));
+    const newest = timestamps.reduce((max, each) => (each > max ? each : max), timestamps[0] ?? NO_TIMESTAMP);
+    writeInt64(retained, newest, BATCH_FIELD.maxTimestamp);
   }
   return sealed(retained, attributes, places.length);
 }
@@ -100,13 +101,19 @@ function rebaseTimestamps(
   const writer = new ByteWriter(records.length + places.length);
   for (const { end, afterTimestamp, timestampDelta } of places) {
     const timestamp =
-      header.timestampType === 'LogAppendTime' ? header.maxTimestamp : header.baseTimestamp + timestampDelta;
-    const delta = timestamp - base;
-    writer.varint(1 + varintSize(delta) + end - afterTimestamp);
+      header.timestampType === 'LogAppendTime' ? header.maxTimestamp : addInt64(header.baseTimestamp, timestampDelta);
+    const delta = BigInt(addInt64(timestamp, -base));
+    writer.varint(1 + varlongSize(delta) + end - afterTimestamp);
     // Record attributes, which are unused.
     writer.int8(0);
-    writer.varlong(delta);
+    writer.bigVarlong(delta);
     writer.bytes(records.subarray(afterTimestamp, end));
   }
   return writer.finish();
+}
+
+function varlongSize(value: bigint): number {
+  let size = 1;
+  for (let rest = (value < 0n ? ~value : value) >> 6n; rest > 0n; rest >>= 7n) size += 1;
+  return size;
 }

@@ -1,6 +1,6 @@
-import type { Offset, TimestampMs } from '@milena/model';
+import type { Int64, Offset } from '@milena/model';
 import { computeBatchCrc } from './batch-crc';
-import { BATCH_ATTRIBUTE, BATCH_FIELD, type TimestampType } from './batch-header';
+import { BATCH_ATTRIBUTE, BATCH_FIELD, exactInt64At, type TimestampType } from './batch-header';
 
 /** The header fields that the leader sets when it appends a batch. */
 export interface BatchStamp {
@@ -10,8 +10,9 @@ export interface BatchStamp {
 
 const PRESERVED_ATTRIBUTES = BATCH_ATTRIBUTE.compressionMask | BATCH_ATTRIBUTE.transactional | BATCH_ATTRIBUTE.control;
 
-/** Writes a safe integer as a big-endian int64, without allocating a bigint. */
-export function writeInt64(batch: Buffer, value: number, at: number): void {
+/** Writes a big-endian int64. A number needs no bigint for that. */
+export function writeInt64(batch: Buffer, value: Int64, at: number): void {
+  if (typeof value === 'bigint') return void batch.writeBigInt64BE(value, at);
   batch.writeInt32BE(Math.floor(value / 2 ** 32), at);
   batch.writeUInt32BE(value >>> 0, at + 4);
 }
@@ -32,12 +33,10 @@ export function clearSequence(batch: Buffer): void {
  * Sets the timestamp type and largest timestamp of `batch` (exactly one batch) in place, and recomputes the CRC if
  * anything changed. Clears the attribute bits that a client must not set. Returns whether the header has changed.
  */
-export function stampTimestamps(batch: Buffer, type: TimestampType, maxTimestamp: TimestampMs): boolean {
+export function stampTimestamps(batch: Buffer, type: TimestampType, maxTimestamp: Int64): boolean {
   const attributes = batch.readInt16BE(BATCH_FIELD.attributes);
   const wanted = (attributes & PRESERVED_ATTRIBUTES) | (type === 'LogAppendTime' ? BATCH_ATTRIBUTE.logAppendTime : 0);
-  const high = batch.readInt32BE(BATCH_FIELD.maxTimestamp);
-  const isSame = high * 2 ** 32 + batch.readUInt32BE(BATCH_FIELD.maxTimestamp + 4) === maxTimestamp;
-  if (wanted === attributes && isSame) return false;
+  if (wanted === attributes && exactInt64At(batch, BATCH_FIELD.maxTimestamp) === maxTimestamp) return false;
   batch.writeInt16BE(wanted, BATCH_FIELD.attributes);
   writeInt64(batch, maxTimestamp, BATCH_FIELD.maxTimestamp);
   batch.writeUInt32BE(computeBatchCrc(batch), BATCH_FIELD.crc);

@@ -86,7 +86,6 @@ describe('validateProducedBatch', () => {
     ['an unknown codec', resealed((bytes) => bytes.writeInt16BE(5, BATCH_FIELD.attributes)), 'UNKNOWN_SERVER_ERROR'],
     ['a producer without sequence', batch({ ...IDEMPOTENT, baseSequence: -1 }), 'INVALID_RECORD'],
     ['a producer without epoch', batch({ ...IDEMPOTENT, producerEpoch: -1 }), 'INVALID_RECORD'],
-    ['a timestamp beyond 2^53', resealed((bytes) => bytes.fill(0x7f, 35, 43)), 'INVALID_TIMESTAMP'],
   ])('rejects %s', (_name, bytes, code) => {
     expect(validateProducedBatch(bytes, 1000)).toMatchObject({ ok: false, error: { code } });
   });

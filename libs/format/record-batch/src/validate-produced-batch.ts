@@ -1,11 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { failure, NO_PRODUCER_ID, success, type ErrorName, type Result } from '@milena/model';
-import { computeBatchCrc, verifyCrc } from './batch-crc';
-import { BATCH_FIELD, compressionOf, readBatchHeader, type BatchHeader, type TimestampType } from './batch-header';
-
-function isSafeInt64At(batch: Buffer, at: number): boolean {
-  return Number.isSafeInteger(batch.readInt32BE(at) * 2 ** 32 + batch.readUInt32BE(at + 4));
-}
+import { verifyCrc } from './batch-crc';
+import { BATCH_FIELD, compressionOf, readBatchHeader, type BatchHeader } from './batch-header';
 
 /** Runs the checks on raw bytes that must pass before the header can be decoded. */
 function frameError(batch: Buffer, messageBytesMax: number): readonly [ErrorName, string] | undefined {
@@ -25,12 +21,6 @@ function frameError(batch: Buffer, messageBytesMax: number): readonly [ErrorName
   return undefined;
 }
 
-/** Sets the base timestamp and the largest timestamp to -1 in place, with a new CRC. */
-function clearTimestamps(batch: Buffer): void {
-  batch.fill(0xff, BATCH_FIELD.baseTimestamp, BATCH_FIELD.producerId);
-  batch.writeUInt32BE(computeBatchCrc(batch), BATCH_FIELD.crc);
-}
-
 function headerError(header: BatchHeader): string | undefined {
   if (header.recordCount === 0) return 'record batch is empty';
   if (header.recordCount !== header.lastOffsetDelta + 1) {
@@ -47,22 +37,11 @@ function headerError(header: BatchHeader): string | undefined {
 /**
  * Validates the header of a produced batch that has passed `checkProducedFrame`: at most `messageBytesMax`, a valid
  * CRC, a known codec, one offset per record from 0 on, no control bit, valid producer fields. The errors match Kafka's,
- * including UNKNOWN_SERVER_ERROR for an unknown codec. `checkRecords` validates the records. `timestampType` is that of
- * the topic. Header timestamps beyond 2^53 (nanoseconds, usually) are INVALID_TIMESTAMP with CreateTime. With
- * LogAppendTime, where the broker overwrites them, they are cleared in place.
+ * including UNKNOWN_SERVER_ERROR for an unknown codec. `checkRecords` validates the records.
  */
-export function validateProducedBatch(
-  batch: Buffer,
-  messageBytesMax: number,
-  timestampType: TimestampType = 'CreateTime',
-): Result<BatchHeader> {
+export function validateProducedBatch(batch: Buffer, messageBytesMax: number): Result<BatchHeader> {
   const frame = frameError(batch, messageBytesMax);
   if (frame !== undefined) return failure(frame[0], frame[1]);
-  if (!isSafeInt64At(batch, BATCH_FIELD.baseTimestamp) || !isSafeInt64At(batch, BATCH_FIELD.maxTimestamp)) {
-    if (timestampType === 'CreateTime')
-      return failure('INVALID_TIMESTAMP', 'timestamp out of range: it must be in milliseconds');
-    clearTimestamps(batch);
-  }
   let header: BatchHeader;
   try {
     header = readBatchHeader(batch);

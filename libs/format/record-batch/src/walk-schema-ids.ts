@@ -34,7 +34,7 @@ export function walkSchemaIds(
     else if (part === 'key') visit(index, prefixedSchemaId(records, keyStart, keyEnd));
     else visit(index, prefixedSchemaId(records, valueStart, valueStart + valueBytes));
   }
-  return walkRecordsInSteps(records, header, visitRecord, true);
+  return walkRecordsInSteps(records, header, visitRecord);
 }
 
 /** Reads a record's headers, and returns the value of the last one with this name; null if there is none. */

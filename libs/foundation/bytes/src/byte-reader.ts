@@ -121,6 +121,13 @@ export class ByteReader {
    * Reads a zig-zag varlong of at most 10 bytes (Kafka's VARLONG). Throws MalformedInput if it is not a safe integer.
    */
   varlong(): number {
+    const value = this.varlongExact();
+    if (typeof value === 'number') return value;
+    throw new MalformedInput(`varlong before position ${this.#position} is out of range`);
+  }
+
+  /** Reads any zig-zag varlong: a number if it is a safe integer, otherwise a bigint. */
+  varlongExact(): number | bigint {
     let low = this.uint8();
     if (low < 0x80) return low % 2 === 0 ? low / 2 : -(low + 1) / 2;
     low &= 0x7f;
@@ -133,7 +140,7 @@ export class ByteReader {
     for (let shift = 49n; shift < 70n; shift += 7n) {
       const byte = this.uint8();
       raw |= BigInt(byte & 0x7f) << shift;
-      if (byte < 0x80) return this.#safeZigZag(raw);
+      if (byte < 0x80) return this.#zigZag(raw);
     }
     throw new MalformedInput(`varlong at position ${this.#position} is longer than 64 bits`);
   }
@@ -155,11 +162,9 @@ export class ByteReader {
     throw new MalformedInput(`varlong at position ${this.#position} is longer than 64 bits`);
   }
 
-  #safeZigZag(raw: bigint): number {
-    const value = Number(BigInt.asIntN(64, (raw >> 1n) ^ -(raw & 1n)));
-    if (!Number.isSafeInteger(value))
-      throw new MalformedInput(`varlong before position ${this.#position} is out of range`);
-    return value;
+  #zigZag(raw: bigint): number | bigint {
+    const value = BigInt.asIntN(64, (raw >> 1n) ^ -(raw & 1n));
+    return Number.isSafeInteger(Number(value)) ? Number(value) : value;
   }
 
   /** Reads the next `count` bytes as a view, without copying. */

@@ -64,7 +64,7 @@ export function decodeProducerSnapshot(bytes: Buffer): readonly ProducerEntry[] 
     const lastSequence = reader.int32();
     const lastOffset = reader.int64() as Offset;
     const offsetDelta = reader.int32();
-    const lastTimestamp = reader.int64() as TimestampMs;
+    const lastTimestamp = reader.int64Clamped() as TimestampMs;
     const batches =
       lastOffset === NO_OFFSET ? [] : [{ lastSequence, lastOffset, offsetDelta, timestamp: lastTimestamp }];
     const coordinatorEpoch = reader.int32();

@@ -10,7 +10,7 @@ import type { ProducerEntry } from '@milena/replication';
 import type { AbortedRecords } from './aborted-records';
 import type { LatestOffsets } from './latest-offsets';
 
-/** In the year 73,000. Timestamps are stored as deltas from the delete horizon, and a zig-zag delta must be a safe integer. */
+/** In the year 73,000. Timestamps are stored as deltas from the delete horizon, and a larger delta would need a bigint. */
 const DELETE_HORIZON_MAX = 2 ** 51;
 
 /** The inputs from which compaction decides which records to retain. */

@@ -7,10 +7,10 @@ import type { CompactionRun, StoredBatch } from './compaction-run';
 
 const OFFSET_MAX = offset(Number.MAX_SAFE_INTEGER);
 /**
- * Maximum growth of a record when a delete horizon is set: its timestamp delta grows from 1 to 8 bytes, and its length
+ * Maximum growth of a record when a delete horizon is set: its timestamp delta grows from 1 to 10 bytes, and its length
  * field by 1.
  */
-const HORIZON_BYTES_MAX = 8;
+const HORIZON_BYTES_MAX = 10;
 
 /**
  * Writes the retained records of adjacent segments into one cleaned segment, which the caller swaps in or abandons.

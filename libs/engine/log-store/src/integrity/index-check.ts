@@ -1,4 +1,5 @@
 import { DiskError } from '@milena/platform';
+import { clampTimestamp } from '@milena/record-batch';
 import type { IndexFile } from '../segments/index-file';
 import type { IntactBatch, SegmentReader } from './segment-reader';
 
@@ -30,7 +31,8 @@ export class IndexCheck {
     if (isIndexed) this.#offsetAt += 8;
     if (header.recordCount === 0 || header.maxTimestamp <= this.#maxTimestamp) return;
     this.#maxTimestamp = header.maxTimestamp;
-    if (this.#timeAt === times.length || Number(times.readBigInt64BE(this.#timeAt)) !== header.maxTimestamp) return;
+    if (this.#timeAt === times.length || clampTimestamp(times.readBigInt64BE(this.#timeAt)) !== header.maxTimestamp)
+      return;
     const at = baseOffset + times.readInt32BE(this.#timeAt + 8);
     if (at >= header.baseOffset && at <= header.lastOffset) this.#timeAt += 12;
   }

@@ -1,5 +1,6 @@
 import { addOffset, NO_TIMESTAMP, type Offset, type TimestampMs } from '@milena/model';
 import type { Disk } from '@milena/platform';
+import { clampTimestamp } from '@milena/record-batch';
 import { BUFFERED_ENTRIES, IndexFile, type IndexPrefix } from './index-file';
 
 const ENTRY_BYTES = 12;
@@ -11,8 +12,9 @@ export interface TimeIndexEntry {
   readonly offset: Offset;
 }
 
+/** An index that Kafka has written has the exact value of a timestamp beyond 2^53. */
 function timestampIn(entry: Buffer): TimestampMs {
-  return (entry.readInt32BE(0) * 2 ** 32 + entry.readUInt32BE(4)) as TimestampMs;
+  return clampTimestamp(entry.readInt32BE(0) * 2 ** 32 + entry.readUInt32BE(4));
 }
 
 /**

@@ -5,6 +5,7 @@ import { MirroredTopic, sourceBatch, sourceMarker } from '../testing/mirrored-to
 import { replicaOn } from '../testing/transactional-writes';
 
 const SAFE = Number.MAX_SAFE_INTEGER;
+const TIMESTAMPS = [-(2n ** 63n), -SAFE, SAFE, 2n ** 63n - 1n];
 const INT32_MAX = 2 ** 31 - 1;
 
 /** The position and the size of each field of a batch, and values that no honest source sends. */
@@ -13,8 +14,8 @@ const FIELDS = {
   baseOffset: [0, 8, [2 ** 31, OFFSET_MAX - 2]],
   attributes: [21, 2, [0x01, 0x07, 0x20, 0x21, 0x30, 0x31, 0x70]],
   lastOffsetDelta: [23, 4, [-1, INT32_MAX]],
-  baseTimestamp: [27, 8, [-SAFE, SAFE]],
-  maxTimestamp: [35, 8, [-SAFE, SAFE]],
+  baseTimestamp: [27, 8, TIMESTAMPS],
+  maxTimestamp: [35, 8, TIMESTAMPS],
   producerId: [43, 8, [-2, -1, SAFE]],
   producerEpoch: [51, 2, [-2, 32_767]],
   baseSequence: [53, 4, [-2, INT32_MAX]],
@@ -58,7 +59,7 @@ it.each(Object.entries(BATCHES))('no field of %s with a valid CRC stops the brok
       // The newest batch is the one that a lookup by timestamp decodes.
       batch.writeBigInt64BE(2_000n, FIELDS.maxTimestamp[0]);
       if (size === 8) batch.writeBigInt64BE(BigInt(value), at);
-      else batch.writeIntBE(value, at, size);
+      else batch.writeIntBE(Number(value), at, size);
       batch.writeUInt32BE(crc32c(batch.subarray(21)), 17);
       const errors = await fatalErrorsAfter(batch).catch((error: Error) => [error]);
       failures.push(...errors.map(({ message }) => `${field}=${value}: ${message}`));

@@ -1,4 +1,4 @@
-import { failure, runAtOnce, success, type Result, type Steps, type TimestampMs } from '@milena/model';
+import { failure, runAtOnce, success, type Int64, type Result, type Steps } from '@milena/model';
 import { runInSlices, type Clock, type Compressor, type Timers } from '@milena/platform';
 import {
   checkRecords,
@@ -43,7 +43,7 @@ type Prepared = BatchResult<BatchView> | Promise<BatchResult<BatchView>>;
  */
 export function prepareBatch(batch: Buffer, preparation: BatchPreparation): Prepared {
   const { compressor, decompression, settings } = preparation;
-  const valid = validateProducedBatch(batch, settings.messageBytesMax, settings.log.timestampType);
+  const valid = validateProducedBatch(batch, settings.messageBytesMax);
   if (!valid.ok) return valid;
   const header = valid.value;
   const { compression } = header;
@@ -81,11 +81,11 @@ function checkAndStore(
 }
 
 function* thenScan(
-  checking: Steps<BatchResult<TimestampMs>>,
+  checking: Steps<BatchResult<Int64>>,
   checks: readonly SchemaCheck[],
   records: Buffer,
   header: BatchHeader,
-): Steps<BatchResult<TimestampMs>> {
+): Steps<BatchResult<Int64>> {
   const checked = yield* checking;
   if (checked.ok) for (const check of checks) yield* check.scan(records, header);
   return checked;
@@ -94,7 +94,7 @@ function* thenScan(
 function stored(
   batch: BatchView,
   records: Buffer,
-  maxTimestamp: BatchResult<TimestampMs>,
+  maxTimestamp: BatchResult<Int64>,
   preparation: BatchPreparation,
 ): Prepared {
   if (!maxTimestamp.ok) return maxTimestamp;

@@ -299,8 +299,15 @@ describe('timestamps beyond 2^53', () => {
     expect(await offsetAt('max-timestamp')).toMatchObject({ timestamp: now });
   });
 
-  it('get INVALID_TIMESTAMP on a CreateTime topic, whatever range it allows', async () => {
-    const { errors } = await produceExtremes({ 'message.timestamp.after.max.ms': '9223372036854775807' });
-    expect(errors).toEqual(Array(3).fill('INVALID_TIMESTAMP'));
+  it('get INVALID_TIMESTAMP on a CreateTime topic by default', async () => {
+    expect((await produceExtremes({})).errors).toEqual(Array(3).fill('INVALID_TIMESTAMP'));
+  });
+
+  it('are accepted, unless they overflow, if message.timestamp.after.max.ms is Long.MAX_VALUE', async () => {
+    const { errors, now, offsetAt } = await produceExtremes({
+      'message.timestamp.after.max.ms': '9223372036854775807',
+    });
+    expect(errors).toEqual(['NONE', 'NONE', 'INVALID_TIMESTAMP']);
+    expect(await offsetAt(now)).toMatchObject({ offset: 0, timestamp: Number.MAX_SAFE_INTEGER });
   });
 });
