@@ -32,7 +32,7 @@ export function applyFetched(link: LinkContext, entry: SessionEntry, part: Fetch
   mirrored.sourceStartOffset = logStartOffset;
   mirrored.sourceEndOffset = highWatermark;
   mirrored.isConfirmed = true;
-  return records === null || records.length === 0 ? DONE : append(link, entry, records);
+  return records === null || records.length === 0 ? DONE : appendFetched(link, entry, records);
 }
 
 function probe({ mirrored, position }: SessionEntry, diverging: EpochEnd): Result<void> {
@@ -42,7 +42,12 @@ function probe({ mirrored, position }: SessionEntry, diverging: EpochEnd): Resul
   return failure('UNKNOWN_SERVER_ERROR', message);
 }
 
-function append(link: LinkContext, { mirrored, source, position }: SessionEntry, records: Buffer): Result<void> {
+/** Appends the batches that follow `position` at the source, or reports why the mirror cannot. */
+export function appendFetched(
+  link: LinkContext,
+  { mirrored, source, position }: Omit<SessionEntry, 'round'>,
+  records: Buffer,
+): Result<void> {
   const limits = { highWatermark: mirrored.sourceEndOffset, leaderEpoch: source.epoch };
   const committed = committedPrefix(records, limits);
   // Kafka reads the high watermark before the records, so they may have been committed since.

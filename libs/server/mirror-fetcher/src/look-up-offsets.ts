@@ -2,6 +2,7 @@ import { byTopic, LOG_ENDS, responseResult, type BrokerConnection } from '@milen
 import { listOffsets, metadata, type ResponseOf } from '@milena/kafka-protocol';
 import { failure, offset, OFFSET_MAX, success, type Endpoint, type Offset, type Result } from '@milena/model';
 import { outOfRangeAction } from '@milena/replication';
+import { appendFetched } from './apply-fetched';
 import type { LinkContext } from './link-context';
 import type { MirroredPartition, SourceLeader } from './mirrored-partition';
 import { reportToController, reportTruncation } from './report-to-controller';
@@ -15,7 +16,7 @@ interface Lookup {
   readonly mirrored: MirroredPartition;
   readonly source: SourceLeader;
   readonly reason: MirroredPartition['lookup'] | 'blocked';
-  /** The link's start timestamp, or `LOG_ENDS.start`. */
+  /** The timestamp whose first offset is listed, or `LOG_ENDS.start`. */
   readonly timestamp: number;
 }
 
@@ -34,7 +35,7 @@ export async function lookUpOffsets(
   const lookups = partitions.flatMap((mirrored): Lookup[] => {
     const { topic, source, leader } = mirrored;
     const reason = leader.blocker === undefined ? mirrored.lookup : 'blocked';
-    const timestamp = reason === 'start-timestamp' ? link.link.settings.startTimestampMs : LOG_ENDS.start;
+    const timestamp = timestampFor(reason, link, mirrored);
     mirrored.heldUntilMs = Infinity;
     return source === undefined ? [] : [{ topic, mirrored, source, reason, timestamp }];
   });
@@ -48,8 +49,14 @@ export async function lookUpOffsets(
     if (!range.ok) link.fail(lookup.mirrored, range.error);
     else if (lookup.reason === 'blocked') followWhileBlocked(link, lookup.mirrored, range.value);
     else if (lookup.reason === 'out-of-range') continueInRange(link, lookup.mirrored, range.value);
+    else if (lookup.reason === 'compacted-tail') appendTail(link, lookup, range.value.logStartOffset);
     else skipTo(link, lookup.mirrored, range.value.logStartOffset);
   }
+}
+
+function timestampFor(reason: Lookup['reason'], { link }: LinkContext, { leader }: MirroredPartition): number {
+  if (reason === 'compacted-tail') return Math.min(leader.maxTimestamp + 1, Number.MAX_SAFE_INTEGER);
+  return reason === 'start-timestamp' ? link.settings.startTimestampMs : LOG_ENDS.start;
 }
 
 async function listRanges(connection: BrokerConnection, lookups: readonly Lookup[], timeoutMs: number) {
@@ -102,6 +109,23 @@ function followWhileBlocked(link: LinkContext, mirrored: MirroredPartition, rang
   mirrored.sourceEndOffset = range.logEndOffset;
   mirrored.isConfirmed = false;
   mirrored.heldUntilMs = link.context.platform.clock.monotonicMs() + BLOCKED_LOOKUP_INTERVAL_MS;
+}
+
+/**
+ * Ends the log where the source's ends. A fetch is also empty while the source waits for its remote storage, so
+ * `newerOffset`, where the source's time index has the first record that is newer than the mirror's, must not be in the tail.
+ */
+function appendTail(link: LinkContext, { mirrored, source }: Lookup, newerOffset: Offset): void {
+  const { tail } = mirrored;
+  mirrored.tail = undefined;
+  mirrored.lookup = undefined;
+  mirrored.heldUntilMs = 0;
+  if (tail?.position.offset !== mirrored.leader.logEndOffset) return;
+  const { position, endOffset, batch } = tail;
+  if (newerOffset >= position.offset && newerOffset < endOffset) return;
+  mirrored.sourceEndOffset = Math.max(mirrored.sourceEndOffset, endOffset);
+  const appended = appendFetched(link, { mirrored, source, position }, batch);
+  if (!appended.ok) link.fail(mirrored, appended.error);
 }
 
 /** Handles OFFSET_OUT_OF_RANGE. Whatever the mirror loses or skips is in the metadata log before it happens. */

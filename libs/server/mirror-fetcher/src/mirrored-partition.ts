@@ -24,6 +24,14 @@ export interface SourceLeader {
   readonly epoch: number;
 }
 
+/** The offsets from `position` to `endOffset`, the source's high watermark, for which the source returns no batch. */
+interface CompactedTail {
+  readonly position: FetchPosition;
+  readonly endOffset: number;
+  /** An empty batch with the last of these offsets and its leader epoch, such as a newer Kafka retains. */
+  readonly batch: Buffer;
+}
+
 /** What the leader of a mirror partition knows about its source partition, for one leader epoch. */
 export class MirroredPartition {
   readonly topic: string;
@@ -39,7 +47,9 @@ export class MirroredPartition {
   /** Set while the fetcher searches for the end of the common prefix with `source`. */
   probe: FetchPosition | undefined;
   /** Why the source's offsets must be listed before the next fetch. */
-  lookup: 'start-timestamp' | 'out-of-range' | undefined;
+  lookup: 'start-timestamp' | 'out-of-range' | 'compacted-tail' | undefined;
+  /** What the lookup `compacted-tail` checks. */
+  tail: CompactedTail | undefined;
   /** Whether the log is known to begin at the link's start timestamp. */
   hasStart = false;
   /** The partition is not fetched before this monotonic time. */

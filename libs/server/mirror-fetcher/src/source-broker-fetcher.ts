@@ -3,6 +3,7 @@ import { fetch, metadata } from '@milena/kafka-protocol';
 import { failure, offset, success, type Endpoint, type Failure, type Result } from '@milena/model';
 import { BackgroundTask, TimeSlicer } from '@milena/platform';
 import { applyFetched } from './apply-fetched';
+import { findCompactedTails } from './compacted-tail';
 import type { LinkContext } from './link-context';
 import { lookUpOffsets } from './look-up-offsets';
 import type { MirroredPartition } from './mirrored-partition';
@@ -19,6 +20,8 @@ const RESPONSE_BYTES_MIN = 64 * 1024;
 /** Appends yield to the event loop after this many bytes. */
 const SLICE_BYTES = 2 * 1024 * 1024;
 const LOOKUPS_MAX = 1_000;
+/** The least time between two searches for compacted tails. One that finds none may fetch a batch in vain. */
+const TAIL_SEARCH_INTERVAL_MS = 2_000;
 const NOTHING_FETCHED = { bytes: 0, throttleTimeMs: 0, hasBacklog: false };
 
 /** A Fetch response without an error of its own. */
@@ -40,6 +43,7 @@ export class SourceBrokerFetcher {
   /** Shrinks after a timeout, so that a slow network still completes responses. */
   #responseBytesMax = Infinity;
   #isLookingUp = false;
+  #nextTailSearchMs = 0;
 
   constructor(
     private readonly link: LinkContext,
@@ -103,6 +107,9 @@ export class SourceBrokerFetcher {
     }
     const { bytes, hasBacklog } = await this.#apply(fetched.value);
     this.#confirm(fetched.value, times);
+    // In a large response, other partitions may have taken the space.
+    if (bytes < request.maxBytes / 2 && times.receivedMs >= this.#nextTailSearchMs)
+      void this.#searchTails(fetched.value);
     return { bytes, throttleTimeMs: fetched.value.throttleTimeMs, hasBacklog };
   }
 
@@ -219,6 +226,28 @@ export class SourceBrokerFetcher {
         reportCheckpoint(this.link, mirrored, times.receivedMs);
       }
     }
+  }
+
+  /**
+   * Examines the compacted partitions that are behind their source, and have received nothing. They stay in the fetch
+   * session meanwhile, or one that only waits for its turn would lose its place.
+   */
+  async #searchTails({ parts, omission }: Fetched): Promise<void> {
+    const { platform, settings } = this.link.context;
+    const stalled: SessionEntry[] = [];
+    for (const entry of omission === 'throttled' ? [] : this.#session.entries()) {
+      const { leader, sourceEndOffset, source } = entry.mirrored;
+      const isBehind = leader.partition.settings.isCompacted && leader.logEndOffset < sourceEndOffset;
+      if (isBehind && source === entry.source && !parts.get(entry)?.records?.length) stalled.push(entry);
+    }
+    if (stalled.length === 0) return;
+    this.#nextTailSearchMs = Infinity;
+    const partitions = stalled.map(({ mirrored }) => mirrored);
+    const searched = await this.link.withBroker(this.endpoint, 'mirror-offsets', (connection) =>
+      findCompactedTails(connection, partitions, settings),
+    );
+    this.#nextTailSearchMs = platform.clock.monotonicMs() + TAIL_SEARCH_INTERVAL_MS;
+    if (!searched.ok) for (const entry of stalled) this.#fail(entry, searched.error);
   }
 
   #fail({ mirrored, source }: SessionEntry, error: Failure): void {

@@ -6,10 +6,10 @@ import { TOPIC, type ClusterFixture } from './cluster-fixture';
 
 const PRODUCER = { producerId: producerId(7), producerEpoch: 0 };
 
-/** Returns a broker's replica of the fixture's partition. */
-export function replicaOn(fixture: ClusterFixture, brokerId: number): Partition {
+/** Returns a broker's replica of the fixture's partition, or of partition 0 of another topic. */
+export function replicaOn(fixture: ClusterFixture, brokerId: number, topicId = TOPIC.id): Partition {
   const { replicaManager } = fixture.broker(brokerId).server.context;
-  const replica = replicaManager instanceof BrokerReplicas ? replicaManager.hosted.byId(TOPIC.id, 0) : undefined;
+  const replica = replicaManager instanceof BrokerReplicas ? replicaManager.hosted.byId(topicId, 0) : undefined;
   if (replica === undefined) throw new Error(`broker ${brokerId} has no replica`);
   return replica;
 }
