@@ -43,7 +43,7 @@ export async function withoutRolledBack(
     if (partition < topic.partitionCount) continue;
     const objects = await listObjects({ store: source, signal }, partitionPrefix({ topicId: topic.id, partition }));
     if (!objects.ok) return storeFailure(objects.error);
-    if (!objects.value.keys().some((key) => (parseObjectKey(key)?.version ?? -1) >= versionMin))
+    if (![...objects.value.keys()].some((key) => (parseObjectKey(key)?.version ?? -1) >= versionMin))
       current.delete(partition);
   }
   return success(current);
