@@ -104,13 +104,10 @@ export const DISK_FAULTS = {
   },
 } satisfies Record<string, Fault>;
 
-/**
- * Chooses first a kind of file and then a file, so that the few files of most kinds are hit too. Consumers would
- * use a corrupt transaction index until Milena's scrubber finds it; Apache Kafka never finds it.
- */
+/** Chooses first a kind of file and then a file, so that the few files of most kinds are hit too. */
 function chooseFile(directory: string, random: SeededRandom) {
   const paths = readdirSync(directory, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile() && !entry.name.endsWith('.txnindex'))
+    .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name))
     .sort();
   const kindOf = (path: string) => `${path.includes('__cluster_metadata')} ${basename(path).replaceAll(/\d+/g, '')}`;

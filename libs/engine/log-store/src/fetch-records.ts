@@ -2,11 +2,13 @@ import type { LazyBytes } from '@milena/bytes';
 import { failure, success, type Result } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import { fetchAsync } from './disk-reads/read-batches';
+import { reportIfCorruptIndex } from './disk-reads/run-read';
 import { localLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
 import type { FailedFetch, FetchedRecords, LogFetch, LogRead, ReadyFetch } from './partition-log-types';
 import { abortedTransactions, findRecords, isRecent } from './query-log';
 import type { RemoteMiss, RemoteReader, TieredLog } from './remote-reads/remote-reader';
+import { CorruptTransactionIndex } from './segments/transaction-index';
 
 const EMPTY = Buffer.alloc(0);
 /** How long `DeferredFetch.run` waits for the object store. */
@@ -104,7 +106,8 @@ export function fetchTail(log: LogState, read: LogFetch): ReadyFetch | FailedFet
     if (read.listsAborted !== true || records.length === 0) return { kind: 'ready', records, nextOffset };
     return { kind: 'ready', records, nextOffset, abortedTransactions: abortedTransactions(log, read.from, nextOffset) };
   } catch (error) {
-    if (!(error instanceof DiskError)) throw error;
+    if (!(error instanceof DiskError || error instanceof CorruptTransactionIndex)) throw error;
+    reportIfCorruptIndex(log, error);
     return { kind: 'failed', error: { code: 'KAFKA_STORAGE_ERROR', message: error.message } };
   }
 }

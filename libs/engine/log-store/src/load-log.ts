@@ -405,8 +405,11 @@ class LogLoader {
       unindexed.map(({ file }) => file),
     );
     const segments = this.#segments;
+    const purgeOffset = new OffsetMarker(this.options, 'purged', disk.list(dir)).offset;
+    const compactedUpTo = maxOffset(purgeOffset, this.options.firstDirtyOffset ?? ZERO_OFFSET);
+    const rebuild = { producers, snapshots, segments, localStart, unindexed, compactedUpTo };
     // The scrubber repairs these at once. A consumer that waits for a skipped marker would never read and report it.
-    for (const segment of runReadSteps(replayProducers({ producers, snapshots, segments, localStart, unindexed })))
+    for (const segment of runReadSteps(replayProducers(rebuild)))
       markCorrupt(segment, segments.endOf(segments.all.indexOf(segment), this.#end));
     segments.all.at(-1)?.loadFirstTimestamp();
     const durableEnd = minOffset(maxOffset(this.#recoveryPoint, this.#lastGapEnd), this.#end);

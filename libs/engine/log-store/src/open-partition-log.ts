@@ -1,5 +1,5 @@
 import { invariant, minOffset, ZERO_OFFSET } from '@milena/model';
-import { inlineQueue, type Disk } from '@milena/platform';
+import { DiskError, inlineQueue, type Disk } from '@milena/platform';
 import { SupersededSegments } from './compaction/superseded-segments';
 import { loadLog } from './load-log';
 import { DiskReads } from './disk-reads/disk-reads';
@@ -11,6 +11,7 @@ import { PartitionLog } from './partition-log';
 import { OffsetMarker } from './checkpoints/offset-marker';
 import { parentDirectory } from './checkpoints/small-file';
 import { StaleStateMarker } from './checkpoints/stale-state-marker';
+import type { SegmentList } from './segments/segment-list';
 import { undoInterruptedRestart } from './tiering/restart-log';
 import { UnwrittenAppends } from './unwritten-appends';
 
@@ -30,6 +31,18 @@ function unsyncedParents(disk: Disk, dir: string): readonly string[] {
 }
 
 /**
+ * Stores the checksums of the transaction indexes that recovery has rebuilt, or that had none. A full disk must not
+ * prevent the start: the next one tries again.
+ */
+function sealTransactionIndexes(segments: SegmentList): void {
+  try {
+    for (const { transactionIndex } of segments.all) transactionIndex.seal();
+  } catch (error) {
+    if (!(error instanceof DiskError && error.isOutOfSpace)) throw error;
+  }
+}
+
+/**
  * Opens the log in `options.dir`, creating it if necessary. After an unclean shutdown, the segments from the
  * recovery point on are validated and truncated at the first invalid batch; the log's `recovery` reports the outcome.
  * Throws DiskError on I/O errors, and Error if recovery finds a message format other than v2.
@@ -46,6 +59,7 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
     invariant(metadata.assign(topicId).ok, 'a partition without a topic id must accept any topic id', { dir });
   }
   const { segments, epochs } = loaded;
+  sealTransactionIndexes(segments);
   const queue = options.queue ?? inlineQueue(disk);
   const flushed = { disk, queue, dir, segments, epochs, metadata, logEndOffset: () => state.logEndOffset };
   const flusher = new LogFlusher(flushed, loaded.recoveryPoint, { parents, isAsLeft: loaded.isAsLeft });

@@ -232,7 +232,7 @@ export class PartitionLog {
 
   /**
    * Returns the aborted transactions with records in [from, upTo), ordered by the offset of their abort marker, which
-   * may be beyond `upTo`. The list is complete up to the last stable offset. Throws DiskError.
+   * may be beyond `upTo`. The list is complete up to the last stable offset. Throws DiskError or MalformedInput.
    */
   abortedTransactions(from: Offset, upTo: Offset): readonly AbortedTransaction[] {
     return abortedTransactions(this.#working(), from, upTo);

@@ -20,6 +20,8 @@ export interface ProducerRebuild {
   readonly localStart: Offset;
   /** Segments whose transaction index must be rebuilt, in ascending order. */
   readonly unindexed?: readonly LogSegment[];
+  /** Compaction may have removed transaction markers below this offset. */
+  readonly compactedUpTo?: Offset;
   /** The batch boundary at which the replay ends, because the log is about to be truncated there. Default: the log end. */
   readonly upTo?: BatchBoundary & { readonly segment: LogSegment };
 }
@@ -29,8 +31,11 @@ export interface ProducerRebuild {
  * skipped corrupt batches: the state may be wrong until they are repaired.
  */
 export function* replayProducers(rebuild: ProducerRebuild): ReadSteps<ReadonlySet<LogSegment>> {
-  const { producers, snapshots, segments, localStart, unindexed = [], upTo } = rebuild;
-  const snapshot = yield* readStep(() => snapshots.loadNewest(localStart, upTo?.offset ?? unindexed[0]?.baseOffset));
+  const { producers, snapshots, segments, localStart, unindexed = [], compactedUpTo = 0, upTo } = rebuild;
+  const newest = yield* readStep(() => snapshots.loadNewest(localStart, upTo?.offset ?? unindexed[0]?.baseOffset));
+  // A transaction whose marker compaction has removed since the snapshot would stay open for ever.
+  const isOutdated = newest.offset < compactedUpTo && newest.entries.some((each) => each.currentTxnFirstOffset >= 0);
+  const snapshot = isOutdated ? { offset: localStart, entries: [] } : newest;
   producers.restore(snapshot.entries);
   for (const segment of unindexed) segment.transactionIndex.clear();
   const corrupt = new Set<LogSegment>();

@@ -236,7 +236,7 @@ export class RepairQueue {
   async #markStateStale(partition: Partition, base: Offset): Promise<void> {
     const { logger } = this.options.platform;
     const fields = { ...partition.topicPartition, directory: partition.log.dir, segmentBaseOffset: base };
-    logger.error('found corrupt transaction index; read_committed consumers may have received wrong records', fields);
+    logger.error('found corrupt transaction index', fields);
     const outcome = await partition.log.integrity.markStateStale(base);
     if (!outcome.ok)
       logger.warn('failed to rebuild corrupt transaction index', { ...fields, error: outcome.error.message });

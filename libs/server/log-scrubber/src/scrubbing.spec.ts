@@ -194,7 +194,7 @@ describe('a repair on a broker that started without producer snapshots', () => {
   });
 });
 
-test('the log scrubber rebuilds a transaction index that has been deleted', async () => {
+test('the log scrubber rebuilds a transaction index that was deleted before it had a checksum', async () => {
   const fixture = new ScrubberFixture({ config: { 'log.scrubber.interval.ms': '10000' } });
   await fixture.start(1, 2);
   fixture.createTopic([1, 2], {}, { 'segment.ms': '10000' });
@@ -206,7 +206,7 @@ test('the log scrubber rebuilds a transaction index that has been deleted', asyn
   // The recovery point must be checkpointed, or the start would rebuild the index.
   await fixture.time.advance(120_000);
   fixture.kill(2);
-  fixture.disk(2).removeFile(FIRST.replace('.log', '.txnindex'));
+  for (const kind of ['.txnindex', '.txncrc']) fixture.disk(2).removeFile(FIRST.replace('.log', kind));
   await fixture.start(2);
   await fixture.time.advance(11_000);
   const { log } = replicaOn(fixture, 2);
@@ -214,4 +214,23 @@ test('the log scrubber rebuilds a transaction index that has been deleted', asyn
     { firstOffset: 0, lastOffset: 1 },
   ]);
   expect(log.integrity.hasStaleState).toBe(false);
+});
+
+test('a fetch does not use a corrupt transaction index, and has it rebuilt at once', async () => {
+  const fixture = new ScrubberFixture({ config: { 'log.scrubber.enable': 'false' } });
+  await fixture.start(1);
+  fixture.createTopic([1]);
+  await fixture.time.advance(100);
+  await writeInTransaction(fixture, 'aborted', 0);
+  await endTransaction(fixture, 'abort');
+  await fixture.time.advance(120_000);
+  fixture.disk(1).flipBits(FIRST.replace('.log', '.txnindex'), 9, 1);
+  const fetched = async () => {
+    const response = fixture.fetch(1, 0, { maxWaitMs: 500, isCommitted: true });
+    await fixture.time.advance(1000);
+    return response.outcome;
+  };
+  expect(await fetched()).toMatchObject({ error: 'KAFKA_STORAGE_ERROR' });
+  const { producerId } = [...replicaOn(fixture, 1).log.producers()][0]!;
+  expect(await fetched()).toMatchObject({ error: 'NONE', abortedTransactions: [{ producerId, firstOffset: 0 }] });
 });

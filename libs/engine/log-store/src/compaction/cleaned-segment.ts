@@ -13,7 +13,7 @@ export const SWAP = '.swap';
 /**
  * The order in which the files of a segment are renamed. The log file is last, because its rename commits the change.
  */
-export const RENAMED_KINDS = ['index', 'timeindex', 'txnindex', 'log'] as const;
+export const RENAMED_KINDS = ['index', 'timeindex', 'txnindex', 'txncrc', 'log'] as const;
 
 /** A cleaned segment buffers this many bytes of batches before it writes them. */
 const WRITE_BYTES = 512 * 1024;

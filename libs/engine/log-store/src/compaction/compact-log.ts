@@ -3,7 +3,7 @@ import { failure, maxOffset, minOffset, success, type Offset, type Result } from
 import { DiskError } from '@milena/platform';
 import { findAborted } from '../disk-reads/read-batches';
 import { CorruptBatch } from '../disk-reads/read-verified';
-import { reportCorruption } from '../disk-reads/run-read';
+import { reportCorruption, reportIfCorruptIndex } from '../disk-reads/run-read';
 import type { LogState } from '../log-state';
 import type { LogSegment } from '../segments/log-segment';
 import { AbortedRecords, stableOffsetUpTo } from './aborted-records';
@@ -82,6 +82,7 @@ export async function compactLog(
     // The caller that closed the log may also have renamed or deleted its directory.
     if (error instanceof CompactionInterrupted || !isOpen()) return outcome(false);
     if (error instanceof CorruptBatch) reportCorruption(log, error.corruption);
+    reportIfCorruptIndex(log, error);
     if (error instanceof MalformedInput || error instanceof CorruptBatch) {
       return failure('CORRUPT_MESSAGE', `the log in ${log.options.dir} is corrupt: ${error.message}`);
     }

@@ -87,7 +87,7 @@ export function fetchAsync(log: LogState, read: LogFetch): Promise<Result<Fetche
   });
 }
 
-/** Lists the aborted transactions with records in [from, upTo) off the event loop. Rejects with DiskError. */
+/** Lists the aborted transactions with records in [from, upTo) off the event loop. Rejects with DiskError or MalformedInput. */
 export async function findAborted(log: LogState, from: Offset, upTo: Offset): Promise<readonly AbortedTransaction[]> {
   let found: readonly AbortedTransaction[] = [];
   if (from >= upTo) return found;

@@ -3,6 +3,7 @@ import { failure, success, type Offset, type Result } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import type { LogState } from '../log-state';
 import type { LogSegment } from '../segments/log-segment';
+import { CorruptTransactionIndex } from '../segments/transaction-index';
 import { CorruptBatch, type LogCorruption, type SegmentView } from './read-verified';
 
 /** How often a read starts over because the log changed under it. */
@@ -39,11 +40,13 @@ export function runRead<T>(log: LogState, read: () => Promise<Result<T>>): Promi
         const result = await read();
         if (version() === before) return result;
       } catch (error) {
-        // The CRC was valid, so the records were written like this and no replica has a better copy.
-        if (error instanceof MalformedInput) return failure('CORRUPT_MESSAGE', error.message);
-        if (!(error instanceof DiskError || error instanceof CorruptBatch)) throw error;
+        if (!(error instanceof DiskError || error instanceof CorruptBatch || error instanceof MalformedInput))
+          throw error;
         if (version() !== before) continue;
+        reportIfCorruptIndex(log, error);
         if (error instanceof DiskError) return failure('KAFKA_STORAGE_ERROR', error.message);
+        // If a batch is malformed despite its valid CRC, it was written like this and no replica has a better copy.
+        if (error instanceof MalformedInput) return failure('CORRUPT_MESSAGE', error.message);
         reportCorruption(log, error.corruption);
         const { offset, reason } = error.corruption;
         return failure('CORRUPT_MESSAGE', `the log in ${log.options.dir} is corrupt at offset ${offset}: ${reason}`);
@@ -60,6 +63,13 @@ export function reportCorruption(log: LogState, corruption: LogCorruption): void
   }
   log.lastCorruptOffset = corruption.offset;
   log.onCorruption?.(corruption);
+}
+
+/** Calls `reportCorruption` if `error` comes from a corrupt transaction index, so that the scrubber rebuilds it. */
+export function reportIfCorruptIndex(log: LogState, error: unknown): void {
+  if (!(error instanceof CorruptTransactionIndex)) return;
+  const { baseOffset, message } = error;
+  reportCorruption(log, { segmentBaseOffset: baseOffset, position: 0, offset: baseOffset, reason: message });
 }
 
 /** Returns the first result of `look` that is not undefined, for the segments from offset `from` on. */

@@ -26,7 +26,7 @@ export interface SegmentScan {
   readonly corruptRanges: readonly CorruptRange[];
   /** False if the segment is closed and has only intact batches, but its offset or time index does not match them. */
   readonly hasIntactIndexes: boolean;
-  /** False if the segment is closed and has only intact batches, but its transaction index contradicts them. */
+  /** False if the segment has only intact batches, but its transaction index fails its checksum or contradicts them. */
   readonly hasIntactTransactionIndex: boolean;
 }
 
@@ -67,10 +67,10 @@ export class LogIntegrity {
         } else if (last === undefined) ranges.push(part);
         else ranges.push({ ...last, upTo: part.upTo, bytes: part.position + part.bytes - last.position });
       }
-      reader.check();
+      const matchesChecksum = await segment.transactionIndex.isIntact().finally(() => reader.check());
       segment.corruptRanges = ranges;
       const hasIntactIndexes = ranges.length > 0 || indexes?.isIntact !== false;
-      const hasIntactTransactionIndex = ranges.length > 0 || transactions?.isIntact !== false;
+      const hasIntactTransactionIndex = ranges.length > 0 || (matchesChecksum && transactions?.isIntact !== false);
       return { bytes: reader.size, corruptRanges: ranges, hasIntactIndexes, hasIntactTransactionIndex };
     });
   }

@@ -117,6 +117,7 @@ class SegmentReplay {
     const { log, from } = this.replay;
     if (segment.baseOffset < from) return;
     segment.transactionIndex.replaceAll(this.#aborted);
+    segment.transactionIndex.seal();
     if (log.segments.isClosed(segment)) log.flusher.rolled(segment);
   }
 

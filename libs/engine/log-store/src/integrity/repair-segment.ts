@@ -1,10 +1,10 @@
 import { maxOffset, minOffset, type Offset } from '@milena/model';
 import type { BatchView } from '@milena/record-batch';
-import { findAborted } from '../disk-reads/read-batches';
 import { WRONG_EPOCH } from '../disk-reads/read-verified';
 import { localLogStartOffset } from '../log-start';
 import type { LogState } from '../log-state';
 import type { LogSegment } from '../segments/log-segment';
+import { CorruptTransactionIndex } from '../segments/transaction-index';
 import type { CorruptRange } from './corrupt-range';
 import { fetchCopy, hasAllRecords, ownCopy, type CopySource, type WantedCopy } from './fetch-copy';
 import { replaceBatches, type Replacement } from './rewrite-segment';
@@ -156,7 +156,7 @@ async function adoptCompactedPrefix(
 }
 
 /**
- * Whether a copy has every abort marker that the log's transaction indexes list. A consumer that learns of an aborted
+ * Whether a copy has every abort marker that its segment's transaction index lists. A consumer that learns of an aborted
  * transaction but never reads its marker would skip the committed records of that producer too.
  */
 async function hasAbortMarkers(
@@ -165,8 +165,14 @@ async function hasAbortMarkers(
   { from, upTo }: Pick<CorruptRange, 'from' | 'upTo'>,
 ): Promise<boolean> {
   const markers = new Set(batches.flatMap(({ header }) => (header.recordCount > 0 ? [header.baseOffset] : [])));
-  const aborted = await findAborted(log, from, upTo);
-  return aborted.every(({ lastOffset }) => lastOffset >= upTo || markers.has(lastOffset));
+  try {
+    const aborted = await log.segments.from(from)[0]?.transactionIndex.findAsync(from, upTo);
+    return (aborted?.transactions ?? []).every(({ lastOffset }) => lastOffset >= upTo || markers.has(lastOffset));
+  } catch (error) {
+    // No consumer gets the entries of a corrupt index, and its rebuild waits for this repair.
+    if (error instanceof CorruptTransactionIndex) return true;
+    throw error;
+  }
 }
 
 /** Whether the log has an intact record for every offset from `from` on. */

@@ -67,6 +67,7 @@ export async function rewriteSegment(
       else disk.removeFile(path);
     }
     const repaired = writer.target.reopen();
+    repaired.transactionIndex.takeOver(segment.transactionIndex);
     repaired.corruptRanges = writer.remaining;
     log.segments.replace([segment], repaired);
     return segment.closeReplaced();

@@ -49,7 +49,7 @@ export async function standInFor(
   const { log } = reader;
   const stored = lost.from === range.from ? await markerSizedStart(reader, range) : undefined;
   const restored = stored && restoreMarker(stored);
-  // The transaction index has no checksum, so it decides only what the marker itself cannot prove.
+  // The transaction index may be corrupt too, so it decides only what the marker itself cannot prove.
   if (restored !== undefined && range.bytes === restored.length && lost.upTo === lost.from + 1) {
     stampBatch(restored, { baseOffset: lost.from, partitionLeaderEpoch: log.epochs.epochAt(lost.from) });
     return restored;

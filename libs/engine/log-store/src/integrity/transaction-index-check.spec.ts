@@ -7,6 +7,8 @@ import { compact } from '../testing/keyed-log';
 import { at, batch, DIR, logName, NOW, open, SMALL, valueOf } from '../testing/log-fixture';
 
 const INDEX = `${DIR}/${logName(0).replace('log', 'txnindex')}`;
+/** Without this file, the start accepts a plausible index. */
+const CHECKSUM = INDEX.replace('txnindex', 'txncrc');
 const ENTRY_BYTES = 34;
 const config = { ...SMALL, segmentBytes: 100_000 };
 const pause = (): Promise<boolean> => Promise.resolve(true);
@@ -69,6 +71,7 @@ describe('a scan of a closed segment', () => {
   it.each([0, 1])('finds a transaction index that has retained only %i of 2 entries', async (count) => {
     const disk = createMemoryDisk();
     await written(disk, STEPS).close();
+    disk.removeFile(CHECKSUM);
     const file = disk.open(INDEX, { create: true });
     file.truncate(count * ENTRY_BYTES);
     file.close();
@@ -83,6 +86,7 @@ describe('a scan of a closed segment', () => {
     valueOf(log.appendAsLeader(encodeTransactionMarker({ ...producer, outcome: 'abort', coordinatorEpoch: 0 }), 0));
     log.roll();
     await log.close();
+    disk.removeFile(CHECKSUM);
     const file = disk.open(INDEX, { create: true });
     file.truncate(0);
     file.close();

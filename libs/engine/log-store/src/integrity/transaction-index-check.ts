@@ -9,6 +9,7 @@ import type { IntactBatch, SegmentReader } from './segment-reader';
  * Compares the transaction index of a closed segment with its batches, which it must see in order. It checks only what
  * this segment proves. An abort marker needs no entry if the segment has no record of its transaction: the transaction
  * may have had none, or compaction may have removed them. The first offset of an entry may be in an earlier segment.
+ * This finds what was already wrong when the index got its checksum, as in a log from Kafka.
  */
 export class TransactionIndexCheck {
   /** By producer: the first offset of the records since its last marker. */

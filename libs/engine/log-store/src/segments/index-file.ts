@@ -116,9 +116,15 @@ export class IndexFile {
 
   /** Reads the written entries in [from, upTo) with one system call. Returns a function that gives one of them. */
   #readBlock(from: number, upTo: number): (index: number) => Buffer {
-    const block = Buffer.alloc((upTo - from) * this.entryBytes);
-    this.#opened().pread(block, from * this.entryBytes);
+    const block = this.readRange(from, upTo);
     return (index) => block.subarray((index - from) * this.entryBytes);
+  }
+
+  /** Reads the written entries in [from, upTo) into a new buffer. Entries that the file lacks read as zeros. */
+  readRange(from: number, upTo: number): Buffer {
+    const entries = Buffer.alloc((upTo - from) * this.entryBytes);
+    this.#opened().pread(entries, from * this.entryBytes);
+    return entries;
   }
 
   /** Reads `count` entries off the event loop. Entries that a truncation has removed read as zeros. */

@@ -12,7 +12,7 @@ import { readStep, runReadSteps, type ReadSteps } from './read-steps';
 import { segmentFileName } from './segment-files';
 import { SegmentTail } from './segment-tail';
 import { TimeIndex, type TimeIndexEntry } from './time-index';
-import { TransactionIndex, type AbortedTransaction } from './transaction-index';
+import { TransactionIndex, type AbortedTransaction, type RetainedAborted } from './transaction-index';
 
 /** The file positions and relative offsets of a segment are int32. */
 export const INT32_MAX = 0x7fffffff;
@@ -31,7 +31,7 @@ export interface RollParams {
 interface RetainedEntries {
   readonly offsets: IndexPrefix<IndexedBatch | undefined>;
   readonly times: IndexPrefix<TimeIndexEntry>;
-  readonly abortedCount: number;
+  readonly aborted: RetainedAborted;
   /** How often the indexes had been rewritten when these entries were found. */
   readonly rewrites: number;
 }
@@ -73,8 +73,8 @@ function falseIfCorrupt(look: () => boolean): boolean {
 
 /**
  * One log segment: a log file and its indexes. A file position is found through the offset index and a short scan of
- * batch headers. Indexes have no checksums, so each entry used is verified against its batch, and a mismatch rebuilds
- * the indexes. The log, not the segment, decides when to roll and orders the segments.
+ * batch headers. The offset index and the time index have no checksums, so each entry used is verified against its
+ * batch, and a mismatch rebuilds them. The log, not the segment, decides when to roll and orders the segments.
  */
 export class LogSegment {
   readonly #disk: Disk;
@@ -120,13 +120,13 @@ export class LogSegment {
     this.#file = disk.open(this.path('log'), { create: true, onDemand: true });
     this.offsetIndex = new OffsetIndex(disk, this.path('index'), baseOffset);
     this.timeIndex = new TimeIndex(disk, this.path('timeindex'), baseOffset);
-    this.transactionIndex = new TransactionIndex(disk, this.path('txnindex'), baseOffset);
+    this.transactionIndex = new TransactionIndex(disk, (kind) => this.path(kind), baseOffset);
     this.#size = this.#file.size();
     this.#maxTimestamp = this.timeIndex.last.timestamp;
     this.#offsetOfMaxTimestamp = this.timeIndex.last.offset;
   }
 
-  path(kind: 'log' | 'index' | 'timeindex' | 'txnindex'): string {
+  path(kind: 'log' | 'index' | 'timeindex' | 'txnindex' | 'txncrc'): string {
     return `${this.dir}/${segmentFileName(this.baseOffset, kind)}${this.suffix}`;
   }
 
@@ -187,6 +187,7 @@ export class LogSegment {
   /** Sanity check: whether the index files are complete and their last entries match the log file. */
   hasSaneIndexes(): boolean {
     const { offsetIndex, timeIndex, transactionIndex } = this;
+    if (transactionIndex.isCorrupt) return false;
     const hasAborted = transactionIndex.file.entryCount > 0;
     if (!offsetIndex.file.wasFound || !timeIndex.file.wasFound) return this.#size === 0 && !hasAborted;
     if (!offsetIndex.isSane(this.#size) || !timeIndex.isSane(this.#size)) return false;
@@ -197,7 +198,7 @@ export class LogSegment {
       !falseIfCorrupt(isNewest)
     )
       return false;
-    return transactionIndex.isSane() && this.#isValidAbortEntry(transactionIndex.last);
+    return this.#isValidAbortEntry(transactionIndex.last);
   }
 
   /**
@@ -264,8 +265,9 @@ export class LogSegment {
     this.deactivate();
   }
 
-  /** Writes the final time index entry and trims the indexes. Called when the segment stops being the active one. */
+  /** Completes and trims the indexes. Called when the segment stops being the active one. */
   deactivate(): void {
+    this.transactionIndex.seal();
     if (this.#size === 0) return;
     this.timeIndex.append({ timestamp: this.#maxTimestamp, offset: this.#offsetOfMaxTimestamp });
     this.offsetIndex.file.finish();
@@ -465,7 +467,7 @@ export class LogSegment {
       rewrites: this.#indexRewrites,
       offsets: this.offsetIndex.prefixBefore(position),
       times: this.timeIndex.prefixBelow(end),
-      abortedCount: this.transactionIndex.countBelow(end),
+      aborted: this.transactionIndex.prefixBelow(end),
     };
     const { last } = entries.times;
     if (this.#isValidTimeEntry(last)) return { entries, from: position === 0 ? 0 : this.indexedPosition(last.offset) };
@@ -495,7 +497,7 @@ export class LogSegment {
   }
 
   /** Truncates the segment without a read. */
-  applyCut({ position, offsets, times, abortedCount, newest }: SegmentCut): void {
+  applyCut({ position, offsets, times, aborted, newest }: SegmentCut): void {
     this.#lastFound = undefined;
     this.#lastIndexed = 0;
     this.tail.truncate(position);
@@ -509,7 +511,7 @@ export class LogSegment {
     this.#size = position;
     this.offsetIndex.truncate(offsets);
     this.timeIndex.truncate(times);
-    this.transactionIndex.file.truncateEntries(abortedCount);
+    this.transactionIndex.truncate(aborted);
     this.#resetTimestamps(newest);
   }
 
@@ -544,6 +546,7 @@ export class LogSegment {
     this.offsetIndex.file.reopen(this.path('index'));
     this.timeIndex.file.reopen(this.path('timeindex'));
     this.transactionIndex.file.reopen(this.path('txnindex'));
+    this.transactionIndex.checksumFile.reopen(this.path('txncrc'));
     return this;
   }
 
@@ -592,6 +595,7 @@ export class LogSegment {
   }
 
   #indexFiles(): readonly IndexFile[] {
-    return [this.offsetIndex, this.timeIndex, this.transactionIndex].map(({ file }) => file);
+    const { offsetIndex, timeIndex, transactionIndex } = this;
+    return [offsetIndex.file, timeIndex.file, transactionIndex.file, transactionIndex.checksumFile];
   }
 }

@@ -1,10 +1,14 @@
-import { MalformedInput } from '@milena/bytes';
+import { extendCrc32c, MalformedInput } from '@milena/bytes';
 import type { Offset } from '@milena/model';
-import type { Disk } from '@milena/platform';
+import { DiskError, type Disk } from '@milena/platform';
 import { BLOCK_ENTRIES, IndexFile } from './index-file';
 
 const ENTRY_BYTES = 34;
 const VERSION = 0;
+/** The content of a `.txncrc` file: the int32 number of entries, and their uint32 CRC-32C. */
+const CHECKSUM_BYTES = 8;
+/** The number of entries that the checksum of a corrupt index has, so that it matches no file. */
+const CORRUPT_COUNT = -1;
 
 /** A transaction index entry: one aborted transaction. */
 export interface AbortedTransaction {
@@ -49,22 +53,135 @@ function writeEntry(
   }
 }
 
+/** Thrown by a search in a transaction index whose file does not have the entries that were written. */
+export class CorruptTransactionIndex extends MalformedInput {
+  constructor(readonly baseOffset: Offset) {
+    super(`the transaction index of segment ${baseOffset} is corrupt`);
+  }
+}
+
+/** Describes the first `count` entries of an index. */
+interface Prefix {
+  readonly count: number;
+  readonly crc: number;
+  /** Offset of the last abort marker. */
+  readonly lastOffset: number;
+}
+
+const NO_ENTRIES: Prefix = { count: 0, crc: 0, lastOffset: -1 };
+
+/** The entries that a truncation retains; undefined if the index is corrupt where it is cut. */
+export type RetainedAborted = Prefix | undefined;
+
+function extended(prefix: Prefix, entries: Buffer): Prefix {
+  if (entries.length === 0) return prefix;
+  const { lastOffset } = entryIn(entries.subarray(-ENTRY_BYTES));
+  return { count: prefix.count + entries.length / ENTRY_BYTES, crc: extendCrc32c(prefix.crc, entries), lastOffset };
+}
+
+/** Adds the entries with records in [from, upTo) to `found`. Returns true if no later entry can have such records. */
+function collect(
+  entries: Buffer,
+  { from, upTo }: { from: Offset; upTo: Offset },
+  found: AbortedTransaction[],
+): boolean {
+  for (const entry of entriesIn(entries)) {
+    if (entry.lastOffset < from) continue;
+    if (entry.firstOffset < upTo) found.push(entry);
+    if (entry.lastStableOffset >= upTo) return true;
+  }
+  return false;
+}
+
 /**
  * The transactions whose abort markers are in one segment, in marker order (Kafka's `.txnindex`, KIP-98). The file
  * exists only if there is an entry.
+ *
+ * Kafka's format has no checksum (decision 100). Every read is therefore verified against a CRC in memory, and `seal`
+ * stores that CRC in a `.txncrc` file for the next start.
  */
 export class TransactionIndex {
   readonly file: IndexFile;
+  readonly checksumFile: IndexFile;
   readonly #scratch = Buffer.allocUnsafe(ENTRY_BYTES);
-  /** No abort marker is above this offset, so a search beyond it need not read the file. */
-  #lastOffsetMax = Infinity;
+  /** The entries up to the end of each block. All blocks but the last have BLOCK_ENTRIES entries. */
+  #blocks: Prefix[] = [];
+  /** Whether the right entries are unknown, so that `#blocks` cannot verify a read. */
+  #isCorrupt = false;
+  /** Whether a read has failed because the file is gone or has a bad sector. */
+  #isUnreadable = false;
+  /** The content of the checksum file; undefined if it has none. */
+  #sealed: Buffer | undefined;
 
+  /** Reads and verifies the files. An index without a checksum, as Kafka writes it, only has to be plausible. */
   constructor(
-    disk: Disk,
-    path: string,
+    private readonly disk: Disk,
+    pathOf: (kind: 'txnindex' | 'txncrc') => string,
     private readonly baseOffset: Offset,
   ) {
-    this.file = new IndexFile(disk, path, ENTRY_BYTES);
+    this.file = new IndexFile(disk, pathOf('txnindex'), ENTRY_BYTES);
+    this.checksumFile = new IndexFile(disk, pathOf('txncrc'), CHECKSUM_BYTES);
+    try {
+      if (this.checksumFile.entryCount > 0) this.#sealed = Buffer.from(this.checksumFile.read(0));
+      this.#isCorrupt = !this.#load() || this.#sealed?.equals(this.#checksum()) === false;
+    } catch (error) {
+      this.#readFailed(error);
+      this.#isCorrupt = true;
+    }
+  }
+
+  /** Reads all entries. Returns whether they are complete, plausible and in order. */
+  #load(): boolean {
+    const { file } = this;
+    let before = this.baseOffset - 1;
+    for (let index = 0; index < file.entryCount; index += BLOCK_ENTRIES) {
+      const entries = file.readRange(index, Math.min(index + BLOCK_ENTRIES, file.entryCount));
+      for (let at = 0; at < entries.length; at += ENTRY_BYTES) {
+        const { firstOffset, lastOffset, lastStableOffset } = entryIn(entries.subarray(at));
+        const isPossible = firstOffset >= 0 && firstOffset < lastOffset && lastStableOffset <= lastOffset + 1;
+        if (entries.readInt16BE(at) !== VERSION || lastOffset <= before || !isPossible) return false;
+        before = lastOffset;
+      }
+      this.#added(entries);
+    }
+    return file.hasOnlyCompleteEntries();
+  }
+
+  get #all(): Prefix {
+    return this.#blocks.at(-1) ?? NO_ENTRIES;
+  }
+
+  /** Records new entries, which must fit into the last block or begin the next one. */
+  #added(entries: Buffer): void {
+    const before = this.#all;
+    this.#blocks[Math.floor(before.count / BLOCK_ENTRIES)] = extended(before, entries);
+  }
+
+  #checksum(): Buffer {
+    const checksum = Buffer.allocUnsafe(CHECKSUM_BYTES);
+    checksum.writeInt32BE(this.#isCorrupt ? CORRUPT_COUNT : this.#all.count, 0);
+    checksum.writeUInt32BE(this.#all.crc, 4);
+    return checksum;
+  }
+
+  /** Writes the checksum file, unless it is current or the index has never had an entry. Throws DiskError. */
+  seal(): void {
+    const checksum = this.#checksum();
+    if (checksum.equals(this.#sealed ?? Buffer.alloc(CHECKSUM_BYTES))) return;
+    this.checksumFile.replaceAll(checksum);
+    this.#sealed = checksum;
+  }
+
+  /** Continues with what `former` knows about the same files. */
+  takeOver(former: TransactionIndex): void {
+    this.#blocks = [...former.#blocks];
+    this.#isCorrupt = former.#isCorrupt;
+    this.#sealed = former.#sealed;
+  }
+
+  /** Whether the start or a truncation has found the index corrupt, and it has not been rebuilt since. */
+  get isCorrupt(): boolean {
+    return this.#isCorrupt;
   }
 
   /** The last entry, or undefined if the index is empty. */
@@ -73,77 +190,120 @@ export class TransactionIndex {
     return entryCount === 0 ? undefined : entryIn(this.file.read(entryCount - 1));
   }
 
-  /** Whether all entries are complete, plausible and in order. */
-  isSane(): boolean {
-    if (!this.file.hasOnlyCompleteEntries()) return false;
-    let before = -1;
-    for (let index = 0; index < this.file.entryCount; index += 1) {
-      const bytes = this.file.read(index);
-      const { firstOffset, lastOffset, lastStableOffset } = entryIn(bytes);
-      const isNext = lastOffset > before && lastOffset >= this.baseOffset;
-      const isPossible = firstOffset >= 0 && firstOffset < lastOffset && lastStableOffset <= lastOffset + 1;
-      if (bytes.readInt16BE(0) !== VERSION || !isNext || !isPossible) return false;
-      before = lastOffset;
-    }
-    this.#lastOffsetMax = before;
-    return true;
-  }
-
   append(transaction: AbortedTransaction): void {
     writeEntry(this.#scratch, transaction);
     this.file.append(this.#scratch);
-    this.#lastOffsetMax = transaction.lastOffset;
+    this.#added(this.#scratch);
   }
 
   /** Replaces all entries with `transactions`, which are in marker order. */
   replaceAll(transactions: readonly AbortedTransaction[]): void {
     const entries = Buffer.allocUnsafe(transactions.length * ENTRY_BYTES);
     for (const [index, each] of transactions.entries()) writeEntry(entries.subarray(index * ENTRY_BYTES), each);
+    if (this.#isUnreadable) {
+      this.disk.removeFile(this.file.path);
+      this.file.reopen(this.file.path);
+      this.#isUnreadable = false;
+    }
     this.file.replaceAll(entries);
-    this.#lastOffsetMax = transactions.at(-1)?.lastOffset ?? -1;
+    this.#blocks = [];
+    this.#isCorrupt = false;
+    const blockBytes = BLOCK_ENTRIES * ENTRY_BYTES;
+    for (let at = 0; at < entries.length; at += blockBytes) this.#added(entries.subarray(at, at + blockBytes));
   }
 
-  /** The aborted transactions with records at or after `from` and before `upTo`. */
+  /** The aborted transactions with records at or after `from` and before `upTo`. Throws CorruptTransactionIndex. */
   find(from: Offset, upTo: Offset): FoundAborted {
     const transactions: AbortedTransaction[] = [];
-    const first = this.countBelow(from);
-    for (let index = first; index < this.file.entryCount; index += 1) {
-      const entry = entryIn(this.file.read(index));
-      if (entry.firstOffset < upTo) transactions.push(entry);
-      if (entry.lastStableOffset >= upTo) return { transactions, isComplete: true };
+    for (let block = this.#blockWith(from); block < this.#blocks.length; block += 1)
+      if (collect(this.#read(block), { from, upTo }, transactions)) return { transactions, isComplete: true };
+    return { transactions, isComplete: false };
+  }
+
+  /** Like `find`, but off the event loop. */
+  async findAsync(from: Offset, upTo: Offset): Promise<FoundAborted> {
+    const transactions: AbortedTransaction[] = [];
+    const { rewrites } = this.file;
+    for (let block = this.#blockWith(from); block < this.#blocks.length; block += 1) {
+      const entries = await this.#readAsync(block);
+      if (this.file.rewrites !== rewrites) return this.findAsync(from, upTo);
+      if (entries === undefined) throw new CorruptTransactionIndex(this.baseOffset);
+      if (collect(entries, { from, upTo }, transactions)) return { transactions, isComplete: true };
     }
     return { transactions, isComplete: false };
   }
 
-  /** Like `find`, but off the event loop. Rejects with MalformedInput if the file has lost entries. */
-  async findAsync(from: Offset, upTo: Offset): Promise<FoundAborted> {
-    const transactions: AbortedTransaction[] = [];
-    const decode = (bytes: Buffer): AbortedTransaction => {
-      const entry = entryIn(bytes);
-      // Missing entries read as zeros, which would pass for an aborted transaction of producer 0.
-      if (entry.lastOffset === 0)
-        throw new MalformedInput(`the transaction index of segment ${this.baseOffset} is truncated`);
-      return entry;
-    };
-    let index = (await this.file.lastWhereAsync((entry) => decode(entry).lastOffset < from)) + 1;
-    while (index < this.file.entryCount) {
-      const block = await this.file.readAsync(index, Math.min(BLOCK_ENTRIES, this.file.entryCount - index));
-      for (let at = 0; at < block.length; at += ENTRY_BYTES, index += 1) {
-        const entry = decode(block.subarray(at));
-        if (entry.firstOffset < upTo) transactions.push(entry);
-        if (entry.lastStableOffset >= upTo) return { transactions, isComplete: true };
-      }
+  /** Whether the file has the entries that were written. Reads all of it, off the event loop. */
+  async isIntact(): Promise<boolean> {
+    const { rewrites } = this.file;
+    for (let block = 0; block < this.#blocks.length; block += 1)
+      if ((await this.#readAsync(block)) === undefined) return this.file.rewrites !== rewrites && this.isIntact();
+    return !this.#isCorrupt;
+  }
+
+  /** Returns the first block with an abort marker at or after offset `at`, or else the number of blocks. */
+  #blockWith(at: Offset): number {
+    if (this.#isCorrupt) throw new CorruptTransactionIndex(this.baseOffset);
+    return this.#blocks.findLastIndex(({ lastOffset }) => lastOffset < at) + 1;
+  }
+
+  #bounds(block: number): readonly [before: Prefix, after: Prefix] {
+    return [this.#blocks[block - 1] ?? NO_ENTRIES, this.#blocks[block] ?? NO_ENTRIES];
+  }
+
+  #read(block: number): Buffer {
+    const [before, after] = this.#bounds(block);
+    try {
+      const entries = this.file.readRange(before.count, after.count);
+      if (extendCrc32c(before.crc, entries) === after.crc) return entries;
+    } catch (error) {
+      this.#readFailed(error);
     }
-    return { transactions, isComplete: false };
+    throw new CorruptTransactionIndex(this.baseOffset);
+  }
+
+  /** Resolves to undefined if the block is corrupt, or was rewritten during the read. */
+  async #readAsync(block: number): Promise<Buffer | undefined> {
+    const [before, after] = this.#bounds(block);
+    try {
+      const entries = await this.file.readAsync(before.count, after.count - before.count);
+      if (extendCrc32c(before.crc, entries) === after.crc) return entries;
+    } catch (error) {
+      this.#readFailed(error);
+    }
+    return undefined;
+  }
+
+  /** Throws `error` again, unless a new file would end it. */
+  #readFailed(error: unknown): void {
+    if (!(error instanceof DiskError && ['EIO', 'ENOENT'].includes(error.code))) throw error;
+    this.#isUnreadable = true;
+  }
+
+  /** Finds the entries whose abort marker is below offset `at`, for `truncate`. */
+  prefixBelow(at: Offset): RetainedAborted {
+    try {
+      const block = this.#blockWith(at);
+      if (block === this.#blocks.length) return this.#all;
+      const entries = this.#read(block);
+      const count = [...entriesIn(entries)].findIndex(({ lastOffset }) => lastOffset >= at);
+      return extended(this.#bounds(block)[0], entries.subarray(0, count * ENTRY_BYTES));
+    } catch (error) {
+      if (!(error instanceof CorruptTransactionIndex)) throw error;
+      return at <= this.baseOffset ? NO_ENTRIES : undefined;
+    }
+  }
+
+  /** Truncates the index without a read. */
+  truncate(retained: RetainedAborted): void {
+    const prefix = retained ?? NO_ENTRIES;
+    this.file.truncateEntries(prefix.count);
+    this.#blocks.length = Math.floor(prefix.count / BLOCK_ENTRIES);
+    if (prefix.count % BLOCK_ENTRIES > 0) this.#blocks.push(prefix);
+    this.#isCorrupt = retained === undefined;
   }
 
   clear(): void {
-    this.file.truncateEntries(0);
-  }
-
-  /** Counts the entries whose abort marker is below offset `at`. */
-  countBelow(at: Offset): number {
-    if (at > this.#lastOffsetMax) return this.file.entryCount;
-    return this.file.lastWhere((entry) => entryIn(entry).lastOffset < at) + 1;
+    this.truncate(NO_ENTRIES);
   }
 }

@@ -7,7 +7,7 @@ import { encodeProducerSnapshot } from '../checkpoints/producer-snapshot';
 import { findBoundary } from '../disk-reads/find-boundary';
 import { findAborted } from '../disk-reads/read-batches';
 import { CorruptBatch, readVerified, type SegmentView } from '../disk-reads/read-verified';
-import { reportCorruption, viewOf } from '../disk-reads/run-read';
+import { reportCorruption, reportIfCorruptIndex, viewOf } from '../disk-reads/run-read';
 import { CHUNK_BYTES, ScanInterrupted } from '../integrity/segment-reader';
 import type { LogState } from '../log-state';
 import type { BatchBoundary } from '../segments/batch-boundary';
@@ -127,6 +127,7 @@ class UploadReader {
     if (error instanceof DiskError) return failure('KAFKA_STORAGE_ERROR', error.message);
     if (error instanceof CorruptBatch) reportCorruption(this.log, error.corruption);
     else if (!(error instanceof MalformedInput)) throw error;
+    reportIfCorruptIndex(this.log, error);
     const at = error instanceof CorruptBatch ? ` at offset ${error.corruption.offset}` : '';
     return failure('CORRUPT_MESSAGE', `the log in ${this.log.options.dir} is corrupt${at}: ${error.message}`);
   }
