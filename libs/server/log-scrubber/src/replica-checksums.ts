@@ -22,6 +22,7 @@ export async function replicaChecksums(
   return success({
     ...rangeMessage({ from, upTo }),
     highWatermark,
+    logEndOffset: log.logEndOffset,
     segmentBaseOffset,
     checkedBytes: bytes,
     compacted,

@@ -6,7 +6,9 @@ import { verifyPartition } from './verify-partition';
 
 interface Log extends Partial<Pick<Plain<ReadChecksumsResponse>, 'compacted' | 'corruptRanges'>> {
   readonly start?: number;
+  /** The high watermark. */
   readonly end?: number;
+  readonly logEnd?: number;
   /** The number of offsets in a segment, which is also one response. */
   readonly step?: number;
   /** What differs in the batch at a base offset; null if the batch is missing. */
@@ -29,6 +31,7 @@ function read(log: Log, requested: number): Result<Plain<ReadChecksumsResponse>>
     startOffset: offset(from),
     endOffset: offset(upTo),
     highWatermark: offset(end),
+    logEndOffset: offset(log.logEnd ?? end),
     segmentBaseOffset: offset(segment),
     checkedBytes: batches.length,
     compacted,
@@ -108,7 +111,7 @@ describe('VerifyTopic', () => {
 
   it('retries a read of a segment that changed, and reports an unreachable replica', async () => {
     let calls = 0;
-    const fixture = await cluster((from) => (++calls === 2 ? failure('OPERATION_NOT_ATTEMPTED', '') : read({}, from)));
+    const fixture = await cluster((from) => (++calls === 3 ? failure('OPERATION_NOT_ATTEMPTED', '') : read({}, from)));
     const stream = fixture.stream('TopicService/VerifyTopic', { name: 'topics/orders', partitionIndexes: [1] });
     await fixture.time.advance(60_000);
     const replicas = [
@@ -123,6 +126,36 @@ describe('VerifyTopic', () => {
     ];
     expect(stream.messages).toEqual([{ partition: { partitionIndex: 1, replicas } }]);
     expect(stream.outcome).toEqual(success(null));
+  });
+
+  /** Returns the errors of two replicas, whose logs change with the number of reads. */
+  async function errorsOf(...logs: readonly ((reads: number) => Log)[]) {
+    const fixture = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, 2])]);
+    for (const [index, log] of logs.entries()) {
+      let reads = 0;
+      const handler = served(brokerAdminRpcs.readChecksums, ({ startOffset }) => read(log(reads++), startOffset));
+      fixture.server(`broker${index + 1}`, 9094, handler);
+    }
+    const stream = fixture.stream('TopicService/VerifyTopic', { name: 'topics/orders', partitionIndexes: [1] });
+    await fixture.time.advance(60_000);
+    const [{ partition }] = stream.messages as [{ partition: { replicas: { error?: string }[] } }];
+    return partition.replicas.map(({ error }) => error);
+  }
+  const STUCK = 'REPLICA_NOT_AVAILABLE';
+
+  it.each<[string, Log, Log, unknown[]]>([
+    ['a follower lacks committed records', {}, { end: 50 }, [undefined, STUCK]],
+    ['a follower in the ISR holds back the high watermark', { end: 50, logEnd: 100 }, { end: 50 }, [STUCK, STUCK]],
+    ['the log of a follower ends beyond that of the leader', {}, { logEnd: 500 }, [STUCK, STUCK]],
+  ])('does not report a partition as intact if %s', async (_name, first, second, errors) => {
+    expect(await errorsOf(...[first, second].map((log) => () => log))).toEqual(errors);
+  });
+
+  it.each<[string, (reads: number) => Log, (reads: number) => Log]>([
+    ['always lags a little', (reads) => ({ end: 100 + 10 * reads }), (reads) => ({ end: 50 + 10 * reads })],
+    ['truncates its log', () => ({}), (reads) => (reads < 5 ? { logEnd: 500 } : {})],
+  ])('accepts a follower that %s', async (_name, first, second) => {
+    expect(await errorsOf(first, second)).toEqual([undefined, undefined]);
   });
 
   it('does not wait for a fenced broker', async () => {

@@ -1,17 +1,22 @@
 import type { AdminRequest, AdminStream, AdminStreamCall } from '@milena/admin-api';
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
-import { failure, success, type Result } from '@milena/model';
+import { failure, offset, success, type Result } from '@milena/model';
 import type { TopicService } from '@milena/proto/admin/topic';
 import { ReplicaProblem_Kind as Kind } from '@milena/proto/admin/verification';
 import type { ReadChecksumsRequest, ReadChecksumsResponse } from '@milena/proto/broker/replica_checksums';
 import type { GatewayContext } from '../gateway-context';
 import { TopicLeaders } from '../records/topic-leaders';
+import { awaitReplication } from './await-replication';
 import { verifyPartition } from './verify-partition';
 
 /** Includes the wait for the broker's rate limit. */
 const READ_TIMEOUT_MS = 30_000;
 const ATTEMPTS_MAX = 10;
 const RETRY_BACKOFF_MS = 200;
+/** How long a replica has to catch up. A broker that was late once gets less, or it would delay every partition. */
+const CATCH_UP_MS = { first: 10_000, again: 1000 };
+/** A read from this offset checks no batch, and only returns where the replica ends. */
+const BEYOND_END = offset(Number.MAX_SAFE_INTEGER);
 
 /** The handler of VerifyTopic. Brokers keep no state for it, so a stream that ends leaves nothing to cancel. */
 export async function* verifyTopic(
@@ -24,11 +29,17 @@ export async function* verifyTopic(
   const indexes = leaders.value.select(request.partitionIndexes);
   if (!indexes.ok) return yield indexes;
   const read = checksumReader(context, call);
+  const late = new Set<number>();
   for (const index of indexes.value) {
     const topic = leaders.value.current();
     if (!topic.ok) return yield topic;
     const partition = { topicId: topic.value.id, partition: index };
     const brokerIds = topic.value.partition(index)?.replicas ?? [];
+    const behind = await awaitReplication(brokerIds, (id) => read(id, { ...partition, startOffset: BEYOND_END }), {
+      waitMs: (id) => CATCH_UP_MS[late.has(id) ? 'again' : 'first'],
+      sleep: (ms) => call.sleep(ms),
+    });
+    for (const id of behind.keys()) late.add(id);
     const found = await verifyPartition(brokerIds, (brokerId, startOffset) =>
       read(brokerId, { ...partition, startOffset }),
     );
@@ -36,7 +47,7 @@ export async function* verifyTopic(
       startOffset: BigInt(from),
       endOffset: BigInt(upTo),
     });
-    const replicas = found.replicas.map(({ brokerId, bytes, error, ...range }) => {
+    const replicas = found.replicas.map(({ brokerId, bytes, error = behind.get(brokerId), ...range }) => {
       return {
         brokerId,
         ...offsets(range),

@@ -144,6 +144,7 @@ export type ReplicaVerification = Message<"milena.admin.v1.ReplicaVerification">
 
   /**
    * Kafka's name of the error that ended the check early, such as `BROKER_NOT_AVAILABLE`; empty if there was none.
+   * `REPLICA_NOT_AVAILABLE` means that the replica is stuck or far behind.
    *
    * @generated from field: string error = 5;
    */
