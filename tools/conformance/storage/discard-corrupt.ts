@@ -1,5 +1,5 @@
 import { deepStrictEqual } from 'node:assert';
-import { rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { batchesIn, flip, HEADER_BYTES } from '../harness/bit-rot/segment-bytes.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
@@ -30,6 +30,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     await cluster.terminate('broker', id, 30_000);
     const directory = join(cluster.data, `broker-${id}`);
     for (const topic of TOPICS) flip(batchesIn(join(directory, `${topic}-0`))[0]!, HEADER_BYTES + 6, 1);
+    destroyMarker(join(directory, 'ledger-0'));
     // With these caches, the coordinators would not read the start of their logs.
     for (const cache of ['.coordinator-state', '.transaction-state', '.share-state'])
       rmSync(join(directory, cache), { recursive: true, force: true });
@@ -41,6 +42,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const { ErrorCode } = await request(cluster, 'OffsetFetch', 7, { Group: 'billing', Topics: null });
     expect(ErrorCode === COORDINATOR_LOAD_IN_PROGRESS, `the corrupt record was skipped: error ${ErrorCode}`);
     for (const topic of TOPICS) await discard(cluster, topic);
+    await expectTransactionToEnd(cluster);
     await expectService(cluster);
     note(`discarded one batch in each of ${TOPICS.join(', ')}`);
   } finally {
@@ -67,6 +69,11 @@ async function fill(cluster: Cluster) {
   await createTopic(cluster.bootstrap, 'orders', { partitions: 1 });
   await produce(cluster.bootstrap, 'orders', 'lost\n');
   await produce(cluster.bootstrap, 'orders', 'before\n', { settings: ['transactional.id=shop'] });
+  // The second record closes the segment of the commit marker.
+  await createTopic(cluster.bootstrap, 'ledger', { partitions: 1, configs: ['segment.ms=1'] });
+  await produce(cluster.bootstrap, 'ledger', 'undecided\n', { settings: ['transactional.id=bank'] });
+  await until('the commit marker', 30_000, async () => (await readCommitted(cluster, 'ledger')) === 'undecided\n');
+  await produce(cluster.bootstrap, 'ledger', 'later\n');
   for (const offset of [0, 1]) {
     await milenaJson('group', 'reset-offsets', 'billing', 'orders', '--to', `${offset}`, '-b', cluster.bootstrap);
     const Topics = [{ Topic: 'orders', Partitions: [{ Partition: 0, StartOffset: offset }] }];
@@ -74,6 +81,24 @@ async function fill(cluster: Cluster) {
       return (await request(cluster, 'AlterShareGroupOffsets', 0, { GroupID: 'jobs', Topics })).ErrorCode === 0;
     });
   }
+}
+
+/** Leaves nothing that shows the end of the transaction: neither its marker nor a producer snapshot. */
+function destroyMarker(directory: string) {
+  const { path, position, bytes } = batchesIn(directory)[1]!;
+  writeFileSync(path, readFileSync(path).fill(0, position, position + bytes.length));
+  for (const name of readdirSync(directory)) if (name.endsWith('.snapshot')) rmSync(join(directory, name));
+}
+
+async function readCommitted(cluster: Cluster, topic: string) {
+  return (await runTool('kcat', ['-b', cluster.bootstrap, '-C', '-t', topic, '-e', '-q'])).stdout;
+}
+
+async function expectTransactionToEnd(cluster: Cluster) {
+  await admin(cluster, 'topic', 'verify', 'ledger');
+  const { stderr } = await admin(cluster, 'topic', 'discard-corrupt', 'ledger', '--partition', '0');
+  expect(stderr.includes('offset 0 has no marker, and was aborted'), `discard-corrupt ledger: ${stderr}`);
+  deepStrictEqual(await readCommitted(cluster, 'ledger'), 'later\n');
 }
 
 /** Follows the steps of docs/operate/data-corruption.md. */
@@ -100,8 +125,7 @@ async function expectService(cluster: Cluster) {
   }
   await produce(cluster.bootstrap, 'orders', 'after\n', { settings: ['transactional.id=shop'] });
   await until('the intact records to be readable', 30_000, async () => {
-    const { stdout } = await runTool('kcat', ['-b', cluster.bootstrap, '-C', '-t', 'orders', '-e', '-q']);
-    return stdout === 'before\nafter\n';
+    return (await readCommitted(cluster, 'orders')) === 'before\nafter\n';
   });
   const { stdout } = await admin(cluster, 'cluster', 'health');
   expect(!stdout.includes('corrupt'), `health still reports corruption: ${stdout}`);

@@ -234,3 +234,12 @@ test('a fetch does not use a corrupt transaction index, and has it rebuilt at on
   const { producerId } = [...replicaOn(fixture, 1).log.producers()][0]!;
   expect(await fetched()).toMatchObject({ error: 'NONE', abortedTransactions: [{ producerId, firstOffset: 0 }] });
 });
+
+test('a broker lists no producers from stale state, whose open transactions may have been committed', async () => {
+  const fixture = await cluster({ 'log.scrubber.enable': 'false' });
+  const { log } = replicaOn(fixture, 1);
+  await fixture.time.resolve(log.integrity.markStateStale(log.logStartOffset), 1000);
+  expect(fixture.broker(1).server.context.replicaManager.producers(PARTITION)).toMatchObject({
+    error: { code: 'KAFKA_STORAGE_ERROR' },
+  });
+});

@@ -1,4 +1,4 @@
-import type { GatewayOptions } from '@milena/cli-runtime';
+import { printable, type GatewayOptions } from '@milena/cli-runtime';
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { sizeText } from '@milena/model';
 import { TopicService } from '@milena/proto/admin/topic';
@@ -15,7 +15,7 @@ export interface DiscardCorruptOptions extends GatewayOptions {
 /** `milena topic discard-corrupt`. */
 export async function discardCorrupt(topic: string, options: DiscardCorruptOptions): Promise<void> {
   const request = { name: `topics/${topic}/partitions/${options.partition}`, validateOnly: options.dryRun };
-  const { ranges } = await withGateway(options, (gateway) =>
+  const { ranges, abortedTransactionOffsets, transactionErrorMessage } = await withGateway(options, (gateway) =>
     gateway.client(TopicService).discardCorruptRecords(request, { timeoutMs: TIMEOUT_MS }),
   );
   await printMessages(options.output, DiscardedRangeSchema, ranges, [
@@ -25,6 +25,16 @@ export async function discardCorrupt(topic: string, options: DiscardCorruptOptio
     { heading: 'SIZE', cell: ({ corruptBytes }) => sizeText(corruptBytes) },
     { heading: 'REASON', cell: ({ reason }) => reason },
   ]);
+  for (const start of abortedTransactionOffsets) {
+    const outcome = options.dryRun ? 'will be aborted unless its marker can be restored' : 'was aborted';
+    process.stderr.write(`The transaction that starts at offset ${start} has no marker, and ${outcome}.\n`);
+  }
+  if (transactionErrorMessage !== '') {
+    process.stderr.write(
+      `Failed to check for transactions without a marker: ${printable(transactionErrorMessage)}\n` +
+        'Run `milena transaction find-hanging` after the discard.\n',
+    );
+  }
   if (ranges.length === 0) {
     process.stderr.write('No broker knows of corruption in this partition. `milena topic verify` searches for it.\n');
   } else if (options.dryRun) process.stderr.write('Dry run: no records were discarded.\n');

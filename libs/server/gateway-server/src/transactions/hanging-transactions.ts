@@ -13,7 +13,7 @@ import {
 } from '@milena/admin-api';
 import { transactionAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
-import { failure, NO_NODE, success, type Result } from '@milena/model';
+import { failure, NO_NODE, success, type Result, type TopicPartition } from '@milena/model';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
 import type { TransactionService } from '@milena/proto/admin/transaction';
 import type { ListOpenTransactionsRequest, PartitionProducer } from '@milena/proto/broker/transaction_admin';
@@ -90,6 +90,26 @@ export async function abortHangingTransaction(
     ? await findOpen()
     : await callLeader(context, open.value, transactionAdminRpcs.abortTransaction, { producer: open.value }, call);
   return confirmed.ok ? success({ transaction: hanging.value[0].message }) : confirmed;
+}
+
+/** Returns the hanging transactions of one partition that begin below `before`. Fails unless that is known. */
+export async function hangingBefore(
+  context: GatewayContext,
+  { before, ...target }: TopicPartition & { readonly before: number },
+  call: AdminCall,
+): Promise<Result<readonly Plain<PartitionProducer>[]>> {
+  const { listProducers, listOpenTransactions } = transactionAdminRpcs;
+  // ListOpenTransactions omits a partition whose producers the broker cannot list.
+  const known = await callLeader(context, target, listProducers, { ...target, after: -1, limit: 1 }, call);
+  if (!known.ok) return known;
+  const request = { topic: target.topic, minIdleMs: 0, limit: EXAMINED_MAX };
+  const open = await callLeader(context, target, listOpenTransactions, request, call);
+  if (!open.ok) return open;
+  const examined = open.value.producers.filter(
+    ({ partition, transactionStartOffset }) => partition === target.partition && transactionStartOffset < before,
+  );
+  const hanging = await unknownToCoordinators(context, examined, call);
+  return hanging.ok ? success(hanging.value.map((each) => each.open)) : hanging;
 }
 
 /** Queries the partition leaders for their open transactions in topics that the caller may read, oldest first. */

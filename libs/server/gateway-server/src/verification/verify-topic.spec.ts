@@ -1,4 +1,5 @@
-import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, transactionAdminRpcs, type Plain } from '@milena/cluster-protocol';
+import { TRANSACTION_TOPIC } from '@milena/metadata';
 import { failure, offset, success, type Result } from '@milena/model';
 import type { BatchChecksum, ReadChecksumsResponse } from '@milena/proto/broker/replica_checksums';
 import { broker, GatewayFixture, served, topic } from '../testing/gateway-fixture';
@@ -184,8 +185,33 @@ describe('VerifyTopic', () => {
 describe('DiscardCorruptRecords', () => {
   const METHOD = 'TopicService/DiscardCorruptRecords';
 
-  async function cluster(...reachable: readonly string[]) {
-    const fixture = await GatewayFixture.with([broker(1), broker(2), ...topic('orders', 1, [1, 2])]);
+  const name = 'topics/orders/partitions/0';
+  /** Transactions by producer: 1 has lost its marker, 2 is ongoing, 3 began after the range, 4 is in another partition. */
+  const OPEN = [
+    { producerId: 1, partition: 0, transactionStartOffset: 2 },
+    { producerId: 2, partition: 0, transactionStartOffset: 3 },
+    { producerId: 3, partition: 0, transactionStartOffset: 6 },
+    { producerId: 4, partition: 1, transactionStartOffset: 1 },
+  ].map((each) => ({
+    ...each,
+    topic: 'orders',
+    producerEpoch: 0,
+    lastSequence: 0,
+    lastTimestamp: 1,
+    coordinatorEpoch: 0,
+  }));
+  const ONGOING = {
+    ...{ transactionalId: 'checkout', status: 'Ongoing', producerId: 2, producerEpoch: 0, timeoutMs: 1, startedMs: 1 },
+    partitions: [{ topic: 'orders', partitions: [0] }],
+  };
+
+  /** The leader's producer state is stale for the first `staleReads` reads. */
+  async function cluster(reachable: readonly string[], staleReads = 0) {
+    const topics = [...topic('orders', 1, [1, 2]), ...topic(TRANSACTION_TOPIC, 2, [1, 1])];
+    const fixture = await GatewayFixture.with([broker(1), broker(2), ...topics]);
+    const aborted: number[] = [];
+    let reads = 0;
+    const { listProducers, listOpenTransactions, listTransactions, abortTransaction } = transactionAdminRpcs;
     const range = { startOffset: offset(4), endOffset: offset(6) };
     const ranges = [{ ...range, corruptBytes: 70, reason: 'CRC mismatch', lost: [range] }];
     for (const name of reachable)
@@ -193,12 +219,39 @@ describe('DiscardCorruptRecords', () => {
         name,
         9094,
         served(brokerAdminRpcs.discardCorruptRecords, () => success({ ranges })),
+        served(listProducers, () =>
+          reads++ < staleReads ? failure('KAFKA_STORAGE_ERROR', 'stale') : success({ producers: [] }),
+        ),
+        served(listOpenTransactions, () => success({ producers: reads > staleReads ? OPEN : [] })),
+        served(listTransactions, () => success({ transactions: [ONGOING], loadedPartitions: [0, 1] })),
+        served(abortTransaction, ({ producer }) => (aborted.push(producer.producerId), success({}))),
       );
-    return fixture;
+    return { fixture, aborted };
   }
 
+  it('aborts only the transaction that has lost its marker, once the leader has rebuilt its producer state', async () => {
+    const { fixture, aborted } = await cluster(['broker1', 'broker2'], 3);
+    expect(await fixture.call(METHOD, { name })).toMatchObject({ abortedTransactionOffsets: ['2'] });
+    expect(aborted).toEqual([1]);
+  });
+
+  it('only names that transaction in a dry run', async () => {
+    const { fixture, aborted } = await cluster(['broker1', 'broker2']);
+    expect(await fixture.call(METHOD, { name, validateOnly: true })).toMatchObject({
+      abortedTransactionOffsets: ['2'],
+    });
+    expect(aborted).toEqual([]);
+  });
+
+  it('reports the ranges, and that a transaction may remain open, if the producer state stays stale', async () => {
+    const { fixture, aborted } = await cluster(['broker1', 'broker2'], Infinity);
+    const transactionErrorMessage = expect.stringContaining('stale') as string;
+    expect(await fixture.call(METHOD, { name })).toMatchObject({ ranges: [{}, {}], transactionErrorMessage });
+    expect(aborted).toEqual([]);
+  });
+
   it('reports the lost offsets of every replica', async () => {
-    const fixture = await cluster('broker1', 'broker2');
+    const { fixture } = await cluster(['broker1', 'broker2']);
     const lost = [{ startOffset: '4', endOffset: '6' }];
     expect(await fixture.call(METHOD, { name: 'topics/orders/partitions/0' })).toMatchObject({
       ranges: [
@@ -209,7 +262,7 @@ describe('DiscardCorruptRecords', () => {
   });
 
   it('requires a partition, and names the brokers that were changed before a failure', async () => {
-    const fixture = await cluster('broker1');
+    const { fixture } = await cluster(['broker1']);
     fixture.network.join('broker2');
     const errorOf = async (name: string) => JSON.stringify(await fixture.call(METHOD, { name }));
     expect(await errorOf('topics/orders')).toContain('must be topics/<topic>/partitions/<index>');

@@ -60,8 +60,13 @@ export class PartitionQueries {
 
   producers(topicPartition: TopicPartition): Result<readonly ProducerEntry[]> {
     const lookup = this.hosted.find(topicPartition, undefined);
-    if (lookup.found) return success([...lookup.partition.log.producers()]);
-    return failure(lookup.error, `This broker has no replica of partition ${topicPartitionName(topicPartition)}.`);
+    const name = topicPartitionName(topicPartition);
+    if (!lookup.found) return failure(lookup.error, `This broker has no replica of partition ${name}.`);
+    const { log } = lookup.partition;
+    // Stale state can show a committed transaction as open, and the caller would abort it as hanging.
+    if (log.integrity.hasStaleState)
+      return failure('KAFKA_STORAGE_ERROR', `The producer state of partition ${name} is being rebuilt after a repair.`);
+    return success([...log.producers()]);
   }
 
   maxTimestamp(topicPartition: TopicPartition): number | undefined {
