@@ -23,9 +23,9 @@ const config = { ...SMALL, segmentBytes: 1_000_000, segmentIndexBytes: 100_000 }
 const pause = (): Promise<boolean> => Promise.resolve(true);
 const nameOf = (base: number, kind = 'txnindex'): string => logName(base).replace('log', kind);
 
-function write(log: PartitionLog, id: number): void {
+function write(log: PartitionLog, id: number, key = 'key'): void {
   const producer = { producerId: producerId(id), producerEpoch: 0, baseSequence: -1, isTransactional: true };
-  const records = [{ key: Buffer.from('key'), value: Buffer.from('value') }];
+  const records = [{ key: Buffer.from(key), value: Buffer.from('value') }];
   valueOf(log.appendAsLeader(batch(0, { ...producer, records }), 0));
 }
 
@@ -55,8 +55,11 @@ const restart = (disk: MemoryDisk) => open(disk, { config, cleanShutdown: true, 
 const abortedIn = (log: PartitionLog) => log.abortedTransactions(at(0), log.logEndOffset);
 const EXPECTED = abortedIn(written(createMemoryDisk()));
 const fetchFrom = (log: PartitionLog, from: number) => ({
-  ...{ from: at(from), upTo: log.logEndOffset },
-  ...{ maxBytes: 10_000, minOneBatch: true, listsAborted: true },
+  from: at(from),
+  upTo: log.logEndOffset,
+  maxBytes: 10_000,
+  minOneBatch: true,
+  listsAborted: true,
 });
 
 type Change = (disk: MemoryDisk, name: string) => void;
@@ -179,7 +182,8 @@ describe('a transaction index', () => {
     const disk = createMemoryDisk();
     const log = open(disk, { config });
     // Compaction retains the first and the last batch of a segment, so those are not the transaction's.
-    for (const id of [2, 1, 2]) write(log, id);
+    write(log, 2, 'retained');
+    for (const id of [1, 2]) write(log, id);
     log.roll();
     end(log, 1, 'commit');
     write(log, 2);
@@ -197,6 +201,7 @@ describe('a transaction index', () => {
     expect(log.purgeOffset).toBe(4);
     await log.close();
     disk.open(`${DIR}/${nameOf(3)}`, { create: true }).pwrite(Buffer.of(1), 0);
-    expect(restart(disk).lastStableOffset(log.logEndOffset)).toBe(log.logEndOffset);
+    const restarted = restart(disk);
+    expect(restarted.lastStableOffset(log.logEndOffset)).toBe(log.logEndOffset);
   });
 });
