@@ -62,10 +62,10 @@ function DiscardCorruptForm({ partitions }: DiscardCorruptProps): ReactNode {
       </div>
       <ErrorNotice error={current?.error} />
       {current?.data && <CorruptRanges ranges={current.data.ranges} />}
-      {current?.data !== undefined && current.data.abortedTransactionOffsets.length > 0 && (
+      {current?.data !== undefined && current.data.abortedTransactions.length > 0 && (
         <Notice tone="warning">
           The transactions that start at these offsets are aborted, unless their markers can be restored:{' '}
-          {current.data.abortedTransactionOffsets.join(', ')}.
+          {current.data.abortedTransactions.map(({ startOffset }) => startOffset).join(', ')}.
         </Notice>
       )}
     </ActionForm>

@@ -15,7 +15,7 @@ export interface DiscardCorruptOptions extends GatewayOptions {
 /** `milena topic discard-corrupt`. */
 export async function discardCorrupt(topic: string, options: DiscardCorruptOptions): Promise<void> {
   const request = { name: `topics/${topic}/partitions/${options.partition}`, validateOnly: options.dryRun };
-  const { ranges, abortedTransactionOffsets, transactionErrorMessage } = await withGateway(options, (gateway) =>
+  const { ranges, abortedTransactions, transactionErrorMessage } = await withGateway(options, (gateway) =>
     gateway.client(TopicService).discardCorruptRecords(request, { timeoutMs: TIMEOUT_MS }),
   );
   await printMessages(options.output, DiscardedRangeSchema, ranges, [
@@ -25,9 +25,9 @@ export async function discardCorrupt(topic: string, options: DiscardCorruptOptio
     { heading: 'SIZE', cell: ({ corruptBytes }) => sizeText(corruptBytes) },
     { heading: 'REASON', cell: ({ reason }) => reason },
   ]);
-  for (const start of abortedTransactionOffsets) {
+  for (const { startOffset } of abortedTransactions) {
     const outcome = options.dryRun ? 'will be aborted unless its marker can be restored' : 'was aborted';
-    process.stderr.write(`The transaction that starts at offset ${start} has no marker, and ${outcome}.\n`);
+    process.stderr.write(`The transaction that starts at offset ${startOffset} has no marker, and ${outcome}.\n`);
   }
   if (transactionErrorMessage !== '') {
     process.stderr.write(

@@ -86,7 +86,8 @@ async function abortHanging(
     await sleep(timers, RETRY_BACKOFF_MS);
     outcome = await attempt();
   }
-  return { abortedTransactionOffsets: [...starts], transactionErrorMessage: outcome.ok ? '' : outcome.error.message };
+  const abortedTransactions = [...starts].map((startOffset) => ({ startOffset }));
+  return { abortedTransactions, transactionErrorMessage: outcome.ok ? '' : outcome.error.message };
 }
 
 function offsets({ startOffset, endOffset }: { readonly startOffset: number; readonly endOffset: number }) {

@@ -201,7 +201,12 @@ describe('DiscardCorruptRecords', () => {
     coordinatorEpoch: 0,
   }));
   const ONGOING = {
-    ...{ transactionalId: 'checkout', status: 'Ongoing', producerId: 2, producerEpoch: 0, timeoutMs: 1, startedMs: 1 },
+    transactionalId: 'checkout',
+    status: 'Ongoing',
+    producerId: 2,
+    producerEpoch: 0,
+    timeoutMs: 1,
+    startedMs: 1,
     partitions: [{ topic: 'orders', partitions: [0] }],
   };
 
@@ -231,14 +236,14 @@ describe('DiscardCorruptRecords', () => {
 
   it('aborts only the transaction that has lost its marker, once the leader has rebuilt its producer state', async () => {
     const { fixture, aborted } = await cluster(['broker1', 'broker2'], 3);
-    expect(await fixture.call(METHOD, { name })).toMatchObject({ abortedTransactionOffsets: ['2'] });
+    expect(await fixture.call(METHOD, { name })).toMatchObject({ abortedTransactions: [{ startOffset: '2' }] });
     expect(aborted).toEqual([1]);
   });
 
   it('only names that transaction in a dry run', async () => {
     const { fixture, aborted } = await cluster(['broker1', 'broker2']);
     expect(await fixture.call(METHOD, { name, validateOnly: true })).toMatchObject({
-      abortedTransactionOffsets: ['2'],
+      abortedTransactions: [{ startOffset: '2' }],
     });
     expect(aborted).toEqual([]);
   });
