@@ -1,6 +1,6 @@
 import { NO_EPOCH, type Offset } from '@milena/model';
 import type { BatchHeader } from '@milena/record-batch';
-import type { LeaderEpochCache } from '@milena/replication';
+import type { EpochEntry, LeaderEpochCache } from '@milena/replication';
 
 /**
  * Rebuilds a leader epoch cache from the batches of a log. The CRC does not cover a batch's leader epoch, so an epoch
@@ -25,6 +25,13 @@ export class EpochRebuilder {
     if (header.partitionLeaderEpoch < 0) return;
     this.#assignPending(header.partitionLeaderEpoch);
     this.#pending = header;
+  }
+
+  /** Adds the epochs that begin in a part of the log whose batches are missing, unless the cache still has them. */
+  addMissing(entries: readonly EpochEntry[]): void {
+    this.finish();
+    for (const { epoch, startOffset } of entries)
+      if (epoch > this.epochs.latestEpoch) this.epochs.assign(epoch, startOffset);
   }
 
   /** Completes the cache after the last batch. */

@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { maxOffset, minOffset, NO_EPOCH, ZERO_OFFSET, type Offset } from '@milena/model';
 import type { Disk } from '@milena/platform';
-import { LeaderEpochCache, ProducerState } from '@milena/replication';
+import { LeaderEpochCache, ProducerState, type EpochEntry } from '@milena/replication';
 import { finishSwaps } from './compaction/swap-segments';
 import { EpochRebuilder } from './epoch-rebuilder';
 import { hasExpectedEpoch } from './integrity/segment-reader';
@@ -10,11 +10,14 @@ import { rewriteAfterFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
 import { LogStartMarker } from './checkpoints/log-start-marker';
 import { MirrorMarker } from './checkpoints/mirror-marker';
+import { MissingRecords } from './checkpoints/missing-records';
 import { OffsetMarker } from './checkpoints/offset-marker';
 import { SegmentGaps } from './checkpoints/segment-gaps';
+import { markedSegments, markSegment, OWN_MARKER_SUFFIX, unmarkSegment } from './checkpoints/segment-markers';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { LogSegment } from './segments/log-segment';
 import { hasMovedUp, type BatchSurroundings } from './segments/moved-base-offset';
+import { createPlaceholder, isPlaceholder } from './segments/placeholder';
 import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import { quarantine } from './segments/quarantine';
@@ -37,7 +40,7 @@ export interface LoadedLog {
   readonly segmentGaps: SegmentGaps;
   readonly startMarker: LogStartMarker;
   readonly mirrorMarker: MirrorMarker;
-  /** Closed segments whose indexes were rebuilt and are not yet fsynced. */
+  /** Closed segments that are placeholders, or whose indexes were rebuilt, and that may not be fsynced yet. */
   readonly rebuilt: readonly LogSegment[];
   readonly logStartOffset: Offset;
   readonly logEndOffset: Offset;
@@ -51,15 +54,35 @@ export interface LoadedLog {
   readonly isAsLeft: boolean;
 }
 
-/** Deletes files left by interrupted operations and returns the base offsets of the segments, in ascending order. */
-function listSegments({ disk, dir, logger }: PartitionLogOptions): readonly Offset[] {
+/** The segments in a partition directory. */
+interface ListedSegments {
+  /** The base offsets, in ascending order. */
+  readonly bases: readonly Offset[];
+  /** The base offsets of the deleted segments after the last one. No placeholder can stand for them, as their end is unknown. */
+  readonly deletedTail: readonly Offset[];
+}
+
+/** Deletes files left by interrupted operations, creates placeholders for deleted segments, and lists the segments. */
+function listSegments(options: PartitionLogOptions): ListedSegments {
+  const { disk, dir, logger } = options;
   for (const name of disk.list(dir)) {
-    if (/\.(deleted|cleaned|tmp)$/.test(name)) disk.removeFile(`${dir}/${name}`);
+    if (/\.(deleted|cleaned|tmp)$/.test(name) && !name.endsWith(OWN_MARKER_SUFFIX)) disk.removeFile(`${dir}/${name}`);
   }
   finishSwaps(disk, dir, logger);
   const names = disk.list(dir);
   const files = names.map(parseSegmentFileName).filter((file) => file !== undefined);
   const bases = new Set(files.filter(({ kind }) => kind === 'log').map((file) => file.offset));
+  const found = [...bases];
+  const deletedTail: Offset[] = [];
+  for (const baseOffset of markedSegments(names).filter((base) => !bases.has(base))) {
+    logger.error('segment file was deleted', { directory: dir, baseOffset });
+    const next = found.find((base) => base > baseOffset);
+    if (next === undefined) deletedTail.push(baseOffset);
+    else {
+      createPlaceholder(options, baseOffset, disk.modifiedMs(`${dir}/${segmentFileName(next, 'log')}`));
+      bases.add(baseOffset);
+    }
+  }
   for (const { offset: at, kind } of files) {
     const isOrphan = kind.endsWith('index') && !bases.has(at);
     if (!isOrphan) continue;
@@ -69,7 +92,7 @@ function listSegments({ disk, dir, logger }: PartitionLogOptions): readonly Offs
     });
     disk.removeFile(`${dir}/${segmentFileName(at, kind)}`);
   }
-  return [...bases].sort((left, right) => left - right);
+  return { bases: [...bases].sort((left, right) => left - right), deletedTail };
 }
 
 /** Loads leader-epoch-checkpoint. Returns undefined if the file is missing or corrupt. */
@@ -123,6 +146,7 @@ function markCorrupt(segment: LogSegment, end: Offset): void {
 class LogLoader {
   readonly #segments = new SegmentList();
   readonly #epochs: LeaderEpochCache;
+  readonly #checkpointedEpochs: readonly EpochEntry[];
   readonly #epochRebuilder: EpochRebuilder;
   readonly #rebuildsEpochs: boolean;
   /** The checkpointed leader epoch of the stored log start offset. */
@@ -162,6 +186,7 @@ class LogLoader {
     this.#recoveryPoint = minOffset(recoveryPoint, this.#marker.offset ?? recoveryPoint);
     const epochs = recoveryRules === undefined ? loadEpochs(disk, dir) : undefined;
     this.#epochs = epochs ?? new LeaderEpochCache();
+    this.#checkpointedEpochs = [...this.#epochs.entries];
     this.#epochRebuilder = new EpochRebuilder(this.#epochs);
     this.#rebuildsEpochs = epochs === undefined;
     this.#epochAtStart = this.#epochs.epochAt(this.#storedStart);
@@ -169,7 +194,7 @@ class LogLoader {
 
   load(): LoadedLog {
     const { disk, dir, logger, cleanShutdown, clock } = this.options;
-    const bases = listSegments(this.options);
+    const { bases, deletedTail } = listSegments(this.options);
     const snapshots = new ProducerSnapshots(disk, dir, logger);
     const firstUnsynced = bases.findLast((base) => base <= this.#recoveryPoint) ?? ZERO_OFFSET;
     const all = bases.map((base) => new LogSegment(disk, dir, base, clock.wallMs()));
@@ -191,7 +216,12 @@ class LogLoader {
     // The one at the start of a tiered log is durable, and nothing else has the producers of the remote records.
     const durableAt = this.#startMarker.offset === undefined ? undefined : this.#segments.first.baseOffset;
     if (!cleanShutdown) snapshots.removeWhere((at) => at > this.#recoveryPoint && at !== durableAt);
-    return this.#finish(snapshots);
+    const loaded = this.#finish(snapshots, deletedTail.length > 0);
+    // The proof of the loss is replaced before it is removed.
+    if (deletedTail.length > 0 && loaded.recovery.lostDurableData) new MissingRecords(disk, dir).createMarked();
+    for (const base of deletedTail) unmarkSegment(this.options, base);
+    for (const { baseOffset } of this.#segments.all) markSegment(this.options, baseOffset);
+    return loaded;
   }
 
   /**
@@ -205,6 +235,16 @@ class LogLoader {
       return false;
     }
     this.#segments.push(segment);
+    segment.isPlaceholder = !isLast && this.options.isCheckpointed === true && isPlaceholder(segment.file);
+    if (next !== undefined && segment.isPlaceholder) {
+      markCorrupt(segment, next.baseOffset);
+      // A repair accepts only batches with the expected leader epochs.
+      const isInside = ({ startOffset }: EpochEntry) =>
+        startOffset >= segment.baseOffset && startOffset < next.baseOffset;
+      this.#epochRebuilder.addMissing(this.#checkpointedEpochs.filter(isInside));
+      this.#end = next.baseOffset;
+      return true;
+    }
     const end =
       isSuspect || !segment.hasSaneIndexes() ? undefined : isLast ? this.#trustedEnd(segment) : segment.baseOffset;
     if (end === undefined && !isSuspect && !isLast && this.#retainsCorrupt(segment, next)) return true;
@@ -358,6 +398,7 @@ class LogLoader {
         baseOffset: segment.baseOffset,
         bytes: segment.size,
       });
+      unmarkSegment(this.options, segment.baseOffset);
       quarantine(this.options, segment, 'entire-file');
       this.#remove(segment);
     }
@@ -370,12 +411,13 @@ class LogLoader {
     this.#end = at;
   }
 
-  #finish(snapshots: ProducerSnapshots): LoadedLog {
+  #finish(snapshots: ProducerSnapshots, lostLastSegment: boolean): LoadedLog {
     const { recoveryPoint, cleanShutdown, disk, dir, logger } = this.options;
     // The checkpointed recovery point may predate a truncation, unless a clean shutdown wrote it.
     const isLoss = this.#truncatedBytes > 0 || this.#wasEmptied || cleanShutdown;
     const isShort = maxOffset(this.#end, this.#storedStart) < recoveryPoint;
-    const lostDurableData = isLoss && isShort;
+    // Only after a clean shutdown does the recovery point show whether a deleted last segment had records.
+    const lostDurableData = (isLoss && isShort) || (lostLastSegment && !cleanShutdown);
     if (isShort)
       logger.warn('log end offset is below the checkpointed recovery point; flushed records may be lost', {
         directory: dir,
@@ -391,6 +433,7 @@ class LogLoader {
     }
     const rebuilt = this.#scanned.filter((segment) => this.#segments.isClosed(segment));
     for (const segment of rebuilt) segment.deactivate();
+    const placeholders = this.#segments.all.filter((segment) => segment.isPlaceholder);
     const cutsEpochs = [this.#epochs.truncateFromEnd(this.#end), this.#epochs.truncateFromStart(start)].includes(true);
     // In a tiered log without records, only this epoch shows whether the deleted ones were those of the remote log.
     if (this.#startMarker.offset === this.#end && this.#epochAtStart !== NO_EPOCH)
@@ -423,7 +466,7 @@ class LogLoader {
       segmentGaps: this.#segmentGaps,
       startMarker: this.#startMarker,
       mirrorMarker: this.#mirrorMarker,
-      rebuilt,
+      rebuilt: [...rebuilt, ...placeholders],
       logStartOffset: start,
       logEndOffset: this.#end,
       recoveryPoint: cleanShutdown && this.#truncatedBytes === 0 ? this.#end : durableEnd,

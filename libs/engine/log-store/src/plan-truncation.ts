@@ -36,10 +36,15 @@ export const TRUNCATION: PlannedChange<Offset, TruncationPlan> = {
 
 function* planTruncation(log: LogState, wanted: Offset): ReadSteps<TruncationPlan> {
   if (wanted >= log.logEndOffset) return { kind: 'nothing', to: wanted };
-  const to = log.mirrorMarker.firstLocalEpoch === undefined ? wanted : yield* endOfBatchesBelow(log, wanted);
+  const below = log.mirrorMarker.firstLocalEpoch === undefined ? wanted : yield* endOfBatchesBelow(log, wanted);
+  // A placeholder has no batch at which it could be cut, so all of it goes.
+  const [containing] = log.segments.from(below);
+  const to = containing?.isPlaceholder === true ? minOffset(below, containing.baseOffset) : below;
   const [segment, next] = log.segments.from(to);
   if (segment === undefined || to < segment.baseOffset) return { kind: 'everything', to };
-  const first = yield* readStep(() => firstBatchToTruncate(segment, to, next?.baseOffset ?? log.logEndOffset));
+  const first = segment.isPlaceholder
+    ? { position: 0, header: { baseOffset: to } }
+    : yield* readStep(() => firstBatchToTruncate(segment, to, next?.baseOffset ?? log.logEndOffset));
   // Batches cannot be split, so truncating inside a batch removes all of it.
   const end = first === undefined ? to : minOffset(to, first.header.baseOffset);
   const position = first?.position ?? segment.size;
@@ -71,7 +76,9 @@ function* producersBefore(
  */
 function* endOfBatchesBelow({ segments, logStartOffset }: LogState, to: Offset): ReadSteps<Offset> {
   const start = minOffset(logStartOffset, to);
-  for (const segment of segments.all.filter(({ baseOffset }) => baseOffset < to).reverse()) {
+  for (const segment of segments.all
+    .filter(({ baseOffset, isPlaceholder }) => baseOffset < to && !isPlaceholder)
+    .reverse()) {
     const end = yield* readStep(() => endOfBatchAt(segment, segment.find(to)?.position ?? segment.size));
     if (end !== undefined) return maxOffset(start, end);
   }

@@ -223,7 +223,7 @@ describe('recovery', () => {
       disk.open(`${DIR}/${name}`, { create: true }).close();
     }
     open(disk);
-    expect(disk.list(DIR).filter((name) => /deleted|tmp|7\.index/.test(name))).toEqual([]);
+    expect(disk.list(DIR).filter((name) => /log\.deleted|tmp|7\.index/.test(name))).toEqual([]);
   });
 });
 

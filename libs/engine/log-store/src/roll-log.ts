@@ -1,5 +1,6 @@
 import { minOffset, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
+import { markSegment } from './checkpoints/segment-markers';
 import { LogSegment } from './segments/log-segment';
 import type { LogState } from './log-state';
 import { segmentFileName } from './segments/segment-files';
@@ -15,6 +16,7 @@ export function createPartitionDirectory({ options, metadata, startMarker, mirro
 /** Adds an empty active segment at `base`. */
 export function addSegment(log: LogState, base: Offset): void {
   log.segments.push(createSegment(log, base));
+  markSegment(log.options, base);
   log.writtenEndOffset = base;
   log.flusher.directoryChanged();
 }

@@ -4,7 +4,7 @@ import { layeredServerConfig, withoutDynamicConfigs, type EffectiveServerConfig 
 import type { CopySource } from '@milena/log-store';
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
 import { failure, minOffset, offset, success, type Offset, type Result, type Uuid } from '@milena/model';
-import type { Connector, Counter, ServiceHost } from '@milena/platform';
+import { BackgroundTask, type Connector, type Counter, type ServiceHost } from '@milena/platform';
 import type {
   DiscardCorruptRecordsRequest,
   DiscardCorruptRecordsResponse,
@@ -20,6 +20,8 @@ import { resignLeadership, type ResignOptions } from './resign-leadership';
 import { isOnline, type ScrubberContext } from './scrubber-context';
 
 const READ_TIMEOUT_MS = 10_000;
+/** A deleted file stays readable only until its descriptor is closed, so it cannot wait for the next scan. */
+const FILE_CHECK_INTERVAL_MS = 300_000;
 
 export interface LogScrubberOptions extends Omit<ScrubberContext, 'server'>, ResignOptions {
   readonly config: BrokerConfig;
@@ -36,6 +38,7 @@ export class LogScrubber implements BrokerModule {
   readonly #tracker: CorruptionTracker;
   readonly #repairs: RepairQueue;
   readonly #scan: BackgroundScan;
+  readonly #fileCheck: BackgroundTask;
   readonly #verifyThrottler: Throttler;
   readonly #verifiedBytes: Counter;
   #server: EffectiveServerConfig;
@@ -57,6 +60,8 @@ export class LogScrubber implements BrokerModule {
       resign: (partition) => this.resign(partition),
     });
     this.#scan = new BackgroundScan({ ...context, tracker, onCorrupt: (...where) => this.suspect(...where) });
+    const run = (): Promise<void> => this.#findDeletedSegments();
+    this.#fileCheck = new BackgroundTask(platform, { name: 'log-file-check', run, intervalMs: FILE_CHECK_INTERVAL_MS });
     const bytesPerSecondMax = (): number => this.#server.number('log.scrubber.verify.io.max.bytes.per.second');
     this.#verifyThrottler = new Throttler({ ...platform, bytesPerSecondMax });
     this.#verifiedBytes = platform.meter.counter(
@@ -76,6 +81,7 @@ export class LogScrubber implements BrokerModule {
     this.#repairs.reschedule();
     if (this.#hasMetadata) return;
     this.#hasMetadata = true;
+    this.#fileCheck.trigger(FILE_CHECK_INTERVAL_MS);
     for (const partition of replicas.hosted.all()) {
       for (const { from } of partition.log.integrity.corruptRanges()) this.suspect(partition, from);
       if (partition.log.integrity.hasStaleState) this.#repairs.rebuildState(partition);
@@ -136,10 +142,20 @@ export class LogScrubber implements BrokerModule {
   /** Cancels scans and repairs, and resolves when they have stopped. */
   async close(): Promise<void> {
     this.#isClosed = true;
+    this.#fileCheck.close();
     const stopped = Promise.all([this.#scan.close(), this.#repairs.close()]);
     this.#verifyThrottler.close();
     this.#peers.close();
     await stopped;
+  }
+
+  async #findDeletedSegments(): Promise<void> {
+    for (const partition of [...this.options.replicas.hosted.all()]) {
+      if (this.#isClosed || !this.#server.boolean('log.scrubber.enable')) return;
+      if (!isOnline(this.options, partition) || partition.directory.stall.isStalled) continue;
+      const deleted = await partition.log.integrity.deletedSegments();
+      for (const base of deleted.ok ? deleted.value : []) this.suspect(partition, base);
+    }
   }
 
   #find(topicId: Uuid, index: number): Result<Partition> {

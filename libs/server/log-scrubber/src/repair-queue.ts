@@ -158,6 +158,7 @@ export class RepairQueue {
     const inSegment = (): readonly TrackedRange[] =>
       tracker.rangesOf(partition).filter(({ range }) => range.segmentBaseOffset === base);
     const recorded = partition.log.integrity.corruptRanges().filter((range) => range.segmentBaseOffset === base);
+    if (needsScan) await this.#restoreFile(partition, base);
     if (needsScan || recorded.length !== inSegment().length) {
       const scan = await tracker.scan(partition, base, this.#pause);
       if (!scan.ok) return;
@@ -169,6 +170,14 @@ export class RepairQueue {
     // An unreachable controller must not delay the repair.
     void this.#resignOnce(partition);
     await this.#repair(partition, base, ranges);
+  }
+
+  async #restoreFile(partition: Partition, base: Offset): Promise<void> {
+    const { log, topicPartition } = partition;
+    const outcome = await log.integrity.restoreFile(base, this.#pause);
+    if (outcome.ok || outcome.error.code !== 'KAFKA_STORAGE_ERROR') return;
+    const fields = { ...topicPartition, directory: log.dir, segmentBaseOffset: base, error: outcome.error.message };
+    this.options.platform.logger.error('failed to restore deleted segment file; retrying later', fields);
   }
 
   /** Resigns once for all known ranges, so that replicas that are all corrupt do not pass the leadership around. */

@@ -1,5 +1,6 @@
 import { invariant, type Offset } from '@milena/model';
 import type { Disk, Logger } from '@milena/platform';
+import { markSegment, unmarkSegment } from '../checkpoints/segment-markers';
 import type { LogState } from '../log-state';
 import { scanHeaders } from '../segments/batch-scan';
 import type { LogSegment } from '../segments/log-segment';
@@ -24,6 +25,7 @@ export function swapIn(log: LogState, replaced: readonly LogSegment[], cleaned: 
     renameFiles(disk, dir, baseOffset, CLEANED, SWAP);
     log.superseded.add(replaced);
     renameFiles(disk, dir, baseOffset, SWAP, '');
+    markSegment(log.options, baseOffset);
     log.segments.replace(replaced, cleaned.reopen());
     log.segmentGaps.removeStale(log.segments);
   });
@@ -62,6 +64,7 @@ export function finishSwaps(disk: Disk, dir: string, logger: Logger): void {
  * records.
  */
 function removeFiles(disk: Disk, dir: string, base: Offset): void {
+  unmarkSegment({ disk, dir }, base);
   for (const kind of RENAMED_KINDS) disk.removeFile(`${dir}/${segmentFileName(base, kind)}`);
 }
 

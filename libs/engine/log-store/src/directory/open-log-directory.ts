@@ -65,7 +65,8 @@ export async function openLogDirectory(given: LogDirectoryOptions): Promise<Resu
     // A broker that lost records must not register as one that has them all.
     const isIntact = losses.length === 0 && [...found.logs.values()].every((log) => log.recovery.truncatedBytes === 0);
     // After a crash, a non-empty log may end below its checkpointed recovery point merely because it was truncated.
-    const isCertain = (log: PartitionLog): boolean => wasCleanShutdown || log.logEndOffset === log.localLogStartOffset;
+    const isCertain = (log: PartitionLog): boolean =>
+      wasCleanShutdown || log.logEndOffset === log.localLogStartOffset || new MissingRecords(disk, log.dir).isMarked;
     for (const log of losses.filter(isCertain)) await markMissingRecords(options, log);
     const directory = new LogDirectory(options, {
       ...found,

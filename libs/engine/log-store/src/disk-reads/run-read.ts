@@ -3,6 +3,8 @@ import { failure, success, type Offset, type Result } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import type { LogState } from '../log-state';
 import type { LogSegment } from '../segments/log-segment';
+import { FILE_DELETED } from '../segments/placeholder';
+import { parseSegmentFileName } from '../segments/segment-files';
 import { CorruptTransactionIndex } from '../segments/transaction-index';
 import { CorruptBatch, type LogCorruption, type SegmentView } from './read-verified';
 
@@ -44,7 +46,10 @@ export function runRead<T>(log: LogState, read: () => Promise<Result<T>>): Promi
           throw error;
         if (version() !== before) continue;
         reportIfCorruptIndex(log, error);
-        if (error instanceof DiskError) return failure('KAFKA_STORAGE_ERROR', error.message);
+        if (error instanceof DiskError) {
+          reportIfDeleted(log, error);
+          return failure('KAFKA_STORAGE_ERROR', error.message);
+        }
         // If a batch is malformed despite its valid CRC, it was written like this and no replica has a better copy.
         if (error instanceof MalformedInput) return failure('CORRUPT_MESSAGE', error.message);
         reportCorruption(log, error.corruption);
@@ -54,6 +59,12 @@ export function runRead<T>(log: LogState, read: () => Promise<Result<T>>): Promi
     }
     return failure('KAFKA_STORAGE_ERROR', `the log in ${log.options.dir} changed during every attempt to read it`);
   });
+}
+
+function reportIfDeleted(log: LogState, { code, path }: DiskError): void {
+  const offset = code === 'ENOENT' ? parseSegmentFileName(path.slice(path.lastIndexOf('/') + 1))?.offset : undefined;
+  if (offset !== undefined)
+    reportCorruption(log, { segmentBaseOffset: offset, position: 0, offset, reason: FILE_DELETED });
 }
 
 /** Calls the log's corruption listener. Clients retry, so the same place is logged only once in a row. */

@@ -32,7 +32,8 @@ async function olderUntil(view: SegmentView, timestamp: TimestampMs): Promise<Of
 }
 
 async function search(view: SegmentView, timestamp: TimestampMs, start: Offset): Promise<FoundRecord | undefined> {
-  if (view.segment.maxTimestamp < timestamp) return undefined;
+  const { segment } = view;
+  if ((segment.isPlaceholder ? segment.largestTimestamp : segment.maxTimestamp) < timestamp) return undefined;
   for await (const { header, bytes } of batchesFrom(view, maxOffset(start, await olderUntil(view, timestamp)))) {
     const found = findInBatch(header, () => bytes, { timestamp, start });
     if (found !== undefined) return found;

@@ -7,6 +7,7 @@ import { rollLog } from '../roll-log';
 import type { LogSegment } from '../segments/log-segment';
 import { checkPart, type CheckedPart } from './check-part';
 import type { CorruptRange } from './corrupt-range';
+import { findDeletedSegments, restoreSegmentFile } from './deleted-segments';
 import { discardCorrupt, type DiscardedRange, type DiscardRequest } from './discard-corrupt';
 import { IndexCheck } from './index-check';
 import { readCopy, type RangeCopy } from './read-copy';
@@ -33,7 +34,8 @@ export interface SegmentScan {
 /**
  * Finds and repairs corruption in one log (decision 66). All reads are off the event loop. A method returns
  * OPERATION_NOT_ATTEMPTED if it was cancelled or the segment changed meanwhile, and KAFKA_STORAGE_ERROR after an I/O
- * error. `at` is any offset in the segment. Calls of `repair`, `discardCorrupt` and `rebuildIndexes` must not overlap.
+ * error. `at` is any offset in the segment. Calls of `repair`, `discardCorrupt`, `restoreFile` and `rebuildIndexes` must
+ * not overlap.
  */
 export class LogIntegrity {
   constructor(
@@ -72,6 +74,30 @@ export class LogIntegrity {
       const hasIntactIndexes = ranges.length > 0 || indexes?.isIntact !== false;
       const hasIntactTransactionIndex = ranges.length > 0 || (matchesChecksum && transactions?.isIntact !== false);
       return { bytes: reader.size, corruptRanges: ranges, hasIntactIndexes, hasIntactTransactionIndex };
+    });
+  }
+
+  /** Returns the base offsets of the segments whose log file another process has deleted since the log was opened. */
+  deletedSegments(): Promise<Result<readonly Offset[]>> {
+    return this.#onSegment(this.log.logStartOffset, async () => {
+      const { segments } = await findDeletedSegments(this.log);
+      return this.isOpen() ? segments.map(({ baseOffset }) => baseOffset) : [];
+    });
+  }
+
+  /**
+   * If a segment is one of `deletedSegments`, writes its log file again from the open descriptor, or else replaces it with a
+   * placeholder, which the next `scan` finds corrupt. Rolls an active segment.
+   */
+  restoreFile(at: Offset, pause: Pause): Promise<Result<void>> {
+    return this.#onSegment(at, async (segment) => {
+      const deleted = await findDeletedSegments(this.log);
+      if (!deleted.segments.includes(segment) || !this.isOpen()) return;
+      const { logger, dir } = this.log.options;
+      logger.error('segment file was deleted', { directory: dir, baseOffset: segment.baseOffset });
+      if (segment === this.log.segments.active) rollLog(this.log);
+      await this.#flush(segment);
+      await restoreSegmentFile(new SegmentReader(this.log, segment, pause), deleted);
     });
   }
 

@@ -33,7 +33,9 @@ export async function repairSegment(log: LogState, segment: LogSegment, request:
   const reader = new SegmentReader(log, segment, request.pause);
   const replacements: Replacement[] = [];
   const ranges = segment.corruptRanges;
-  const mayDiffer = request.isCompacted || segment.baseOffset < log.firstDirtyOffset;
+  // A placeholder has no size to compare a copy with. It needs none if compaction has removed nothing from its segment on.
+  const isDirtyPlaceholder = segment.isPlaceholder && segment.baseOffset >= log.purgeMarker.offset;
+  const mayDiffer = (request.isCompacted && !isDirtyPlaceholder) || segment.baseOffset < log.firstDirtyOffset;
   const repairsItself = request.sources.length === 0 && ranges.some(({ reason }) => reason === WRONG_EPOCH);
   const sources = repairsItself ? [ownCopy(reader)] : request.sources;
   for (const range of ranges) {
@@ -46,20 +48,23 @@ export async function repairSegment(log: LogState, segment: LogSegment, request:
       wanted,
       copyBytes: mayDiffer && range.upTo > log.logStartOffset ? bytes : undefined,
     };
-    if (await isAvailable(log, complete, sources)) replacements.push(complete);
+    const copyBytes = await availableBytes(log, complete, sources);
+    if (copyBytes !== undefined)
+      replacements.push({ ...complete, copyBytes: segment.isPlaceholder ? copyBytes : complete.copyBytes });
     else replacements.push(...(await identicalPart(reader, range, sources)));
   }
   if (replacements.length > 0) return replaceBatches(reader, replacements, sources);
   for (const range of ranges.toReversed()) if (await adoptCompactedPrefix(reader, range, request)) return;
 }
 
-async function isAvailable(
+/** Returns the size of the copy for a replacement, or undefined if the sources have no usable one. */
+async function availableBytes(
   log: LogState,
   { wanted, copyBytes }: Replacement,
   sources: readonly CopySource[],
-): Promise<boolean> {
+): Promise<number | undefined> {
   const bytes = await fetchCopy(log, sources, wanted);
-  return bytes !== undefined && bytes === (copyBytes ?? bytes);
+  return bytes === (copyBytes ?? bytes) ? bytes : undefined;
 }
 
 /**
@@ -148,7 +153,8 @@ async function adoptCompactedPrefix(
       const bytes = segment === last ? range.position + range.bytes : segment.size;
       return { reader, replacement: { position: 0, bytes, wanted } };
     });
-  for (const { replacement } of steps) if (!(await isAvailable(log, replacement, sources))) return false;
+  for (const { replacement } of steps)
+    if ((await availableBytes(log, replacement, sources)) === undefined) return false;
   for (let step = steps.shift(); step !== undefined; step = steps.shift()) {
     await replaceBatches(step.reader, [step.replacement], sources);
   }

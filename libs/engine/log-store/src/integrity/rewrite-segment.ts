@@ -19,7 +19,7 @@ export interface Replacement {
   readonly position: number;
   readonly bytes: number;
   readonly wanted: WantedCopy;
-  /** The size that the copy must have, if that is what proves it right. */
+  /** The size that the copy must have: because that proves it right, or because free space is needed for it. */
   readonly copyBytes?: number | undefined;
   /** Whether it replaces only the start of a corrupt range. */
   readonly isPartial?: boolean;
@@ -42,7 +42,8 @@ export async function rewriteSegment(
   reader.check();
   discard();
   // Every retry would otherwise fill the disk again, and make appends fail.
-  if (disk.space(dir).freeBytes < segment.size) throw new DiskError('ENOSPC', segment.path('log'), 'rewrite');
+  const neededBytes = replacements.reduce((sum, { bytes, copyBytes = bytes }) => sum + copyBytes - bytes, segment.size);
+  if (disk.space(dir).freeBytes < neededBytes) throw new DiskError('ENOSPC', segment.path('log'), 'rewrite');
   const writer = new SegmentWriter(reader);
   try {
     try {

@@ -4,6 +4,7 @@ import { BATCH_HEADER_BYTES, stampBatch, tryReadBatchHeader, verifyCrc, type Bat
 import { WRONG_EPOCH } from '../disk-reads/read-verified';
 import type { LogState } from '../log-state';
 import type { LogSegment } from '../segments/log-segment';
+import { FILE_DELETED } from '../segments/placeholder';
 
 /** Size of one read. It also bounds the work between two turns of the event loop. */
 export const CHUNK_BYTES = 256 * 1024;
@@ -129,6 +130,7 @@ export class SegmentReader {
   }
 
   async #headerAt(position: number): Promise<BatchHeader | string> {
+    if (this.segment.isPlaceholder) return FILE_DELETED;
     if (position + BATCH_HEADER_BYTES > this.size) return 'incomplete batch header';
     const bytes = await this.bytes(position, BATCH_HEADER_BYTES);
     return bytes === undefined ? 'read error' : (tryReadBatchHeader(bytes) ?? 'invalid batch header');

@@ -8,6 +8,7 @@ import type { BatchBoundary } from './batch-boundary';
 import type { LogConfig } from '../log-config';
 import type { IndexFile, IndexPrefix } from './index-file';
 import { OffsetIndex, type IndexedBatch } from './offset-index';
+import { unmarkSegment } from '../checkpoints/segment-markers';
 import { readStep, runReadSteps, type ReadSteps } from './read-steps';
 import { segmentFileName } from './segment-files';
 import { SegmentTail } from './segment-tail';
@@ -84,6 +85,8 @@ export class LogSegment {
   readonly transactionIndex: TransactionIndex;
   /** What the last scan found. */
   corruptRanges: readonly CorruptRange[] = [];
+  /** Whether the log file only stands for one that was deleted (`segments/placeholder`). */
+  isPlaceholder = false;
   readonly tail = new SegmentTail();
   /** Where the latest asynchronous reads ended, by offset. Replaced by a truncation. */
   readEnds = new LruCache<Offset, BatchBoundary>(READ_ENDS_MAX);
@@ -507,6 +510,7 @@ export class LogSegment {
       this.#isTruncated = position > 0;
     }
     this.corruptRanges = this.corruptRanges.filter((range) => range.position + range.bytes <= position);
+    this.isPlaceholder = false;
     this.#file.truncate(position);
     this.#size = position;
     this.offsetIndex.truncate(offsets);
@@ -579,6 +583,7 @@ export class LogSegment {
   /** Renames the log file last, because recovery treats indexes without a log file as a sign of lost records. */
   #renameTo(ending: string): void {
     this.#ending = ending;
+    unmarkSegment({ disk: this.#disk, dir: this.dir }, this.baseOffset);
     for (const path of this.#paths())
       if (this.#disk.exists(path)) this.#disk.rename(path, `${path}${ending}`, { mayBeGone: true });
   }

@@ -2,6 +2,7 @@ import { ZERO_OFFSET, type Offset } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import type { EpochEntry, ProducerEntry } from '@milena/replication';
 import { LogStartMarker } from '../checkpoints/log-start-marker';
+import { markedSegments, unmarkSegment } from '../checkpoints/segment-markers';
 import { quarantine } from '../segments/quarantine';
 import { parseSegmentFileName } from '../segments/segment-files';
 import { LEADER_EPOCH_FILE } from '../log-flusher';
@@ -69,6 +70,7 @@ export function endRestart(log: LogState): void {
  */
 export function undoInterruptedRestart<T>(disk: Disk, dir: string, load: (wasInterrupted: boolean) => T): T {
   if (!disk.exists(`${dir}/${RESTARTING_FILE}`)) return load(false);
+  for (const base of markedSegments(disk.list(dir))) unmarkSegment({ disk, dir }, base);
   for (const name of disk.list(dir)) {
     const isOfSegment = (parseSegmentFileName(name)?.kind ?? 'unsynced') !== 'unsynced';
     if (isOfSegment || name === LEADER_EPOCH_FILE) disk.removeFile(`${dir}/${name}`);

@@ -12,7 +12,7 @@ export const LOG_SCRUBBER_KEYS = {
     ...COMMON,
     type: 'boolean',
     default: 'true',
-    doc: 'Whether the broker scans its closed log segments for corruption in the background. Corruption that a fetch or `milena topic verify` finds is repaired in either case.',
+    doc: 'Whether the broker scans its closed log segments for corruption in the background, and looks for deleted segment files every five minutes. Corruption that a fetch or `milena topic verify` finds is repaired in either case.',
   },
   'log.scrubber.interval.ms': {
     ...COMMON,

@@ -75,6 +75,8 @@ export interface ClusterFixtureOptions {
   readonly syncLatencyMs?: { readonly min: number; readonly max: number };
   /** Whether each log directory has a writer thread, as in a real broker. By default files are written at once. */
   readonly writesBehind?: boolean;
+  /** With `writesBehind`, the number of files of segments that a broker holds open. Default 1000. */
+  readonly filesMax?: number;
 }
 
 /** The state of a broker that survives a restart. */
@@ -244,7 +246,7 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
 
   #writeBehind(id: number, { clock, timers, logger }: Platform): Platform['writeBehind'] {
     const disk = this.disk(id);
-    const pool = new FilePool(1000);
+    const pool = new FilePool(this.options.filesMax ?? 1000);
     return (options) => {
       const thread = createPausableTimers(timers);
       this.#writers.set(`${id}:${options.root}`, thread);

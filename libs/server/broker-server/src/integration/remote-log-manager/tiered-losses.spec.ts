@@ -77,6 +77,20 @@ describe('a lost last index', () => {
   });
 });
 
+it('an uploaded segment that is deleted from the only replica is read from the store', async () => {
+  const tiered = await new TieredFixture().startWithTopic([1], {});
+  await tiered.writeSegments('a', 'b');
+  await tiered.time.advance(QUIET_MS);
+  const { dir, localLogStartOffset } = replicaOn(tiered, 1).log;
+  tiered.kill(1);
+  tiered.disk(1).removeFile(`${dir}/${'0'.repeat(20)}.log`);
+  await tiered.start(1);
+  await tiered.time.advance(SETTLE_MS);
+  const { log } = replicaOn(tiered, 1);
+  expect([localLogStartOffset, log.localLogStartOffset, log.integrity.corruptRanges()]).toEqual([0, 1, []]);
+  expect(await readError(tiered, 0)).toBe('NONE');
+});
+
 describe('a leader without the records that follow the remote log', () => {
   /** Broker 1 leads without offset 2. An object has that offset, as after the loss of exactly one commit. */
   async function withGap(isr = [1]): Promise<{ tiered: TieredFixture; uncommittedKey: string }> {
@@ -87,8 +101,9 @@ describe('a leader without the records that follow the remote log', () => {
     await tiered.time.resolve(replicaOn(tiered, 1).log.flush());
     const { dir } = replicaOn(tiered, 1).log;
     tiered.kill(1);
+    // With its marker, the segment would be repaired.
     for (const name of tiered.disk(1).list(dir))
-      if (name.startsWith('2'.padStart(20, '0'))) tiered.disk(1).removeFile(`${dir}/${name}`);
+      if (/^(0+|segment-)2\./.test(name)) tiered.disk(1).removeFile(`${dir}/${name}`);
     tiered.objectService.clearFaults();
     const uncommittedKey = tiered.plant({ version: (tiered.remoteLog?.version ?? 0) + 1, leaderEpoch: 0 });
     await tiered.start(1);

@@ -1,0 +1,80 @@
+import { TOPIC, replicaOn } from '@milena/replica-manager/testing';
+import { ScrubberFixture } from './testing/scrubber-fixture';
+
+const DIR = `/data/${TOPIC.name}-0`;
+const VALUES = ['a', 'b', 'c', 'd'];
+
+/** Replicas that broker 1 leads, with one batch per segment. */
+async function cluster(replicas: readonly number[], filesMax?: number): Promise<ScrubberFixture> {
+  const fixture = new ScrubberFixture({ writesBehind: true, ...(filesMax !== undefined && { filesMax }) });
+  await fixture.start(...replicas);
+  fixture.createTopic(replicas, {}, { 'segment.ms': '100' });
+  for (const value of VALUES) {
+    await fixture.time.advance(200);
+    await fixture.produced(1, [value]);
+  }
+  await fixture.time.advance(1000);
+  return fixture;
+}
+
+/** Deletes the files of a segment of broker 1 whose extension begins with `extension`. */
+function deleteSegment(fixture: ScrubberFixture, base: number, extension: string): void {
+  const disk = fixture.disk(1);
+  const prefix = `${String(base).padStart(20, '0')}.${extension}`;
+  for (const name of disk.list(DIR)) if (name.startsWith(prefix)) disk.removeFile(`${DIR}/${name}`);
+}
+
+/** Expects that broker 1 has every record in its files. */
+async function expectRestored(fixture: ScrubberFixture): Promise<void> {
+  const { server, logger } = fixture.broker(1);
+  expect(logger.lines.map(({ message }) => message)).toContain('segment file was deleted');
+  expect([server.scrubber.corruptRanges(), replicaOn(fixture, 1).log.integrity.hasStaleState]).toEqual([[], false]);
+  fixture.kill(1);
+  await fixture.start(1);
+  fixture.changePartition({ leader: 1, isr: [1] });
+  await fixture.time.advance(1000);
+  expect(fixture.broker(1).logger.lines.map(({ message }) => message)).not.toContain('segment file was deleted');
+  expect(await fixture.readable(1)).toEqual(VALUES);
+}
+
+describe.each([
+  ['log file', 'log'],
+  ['files', ''],
+])('deleting the %s of a segment', (_name, extension) => {
+  test.each([0, 1, 2])('of a stopped leader is repaired, and its follower keeps segment %i', async (base) => {
+    const fixture = await cluster([1, 2]);
+    fixture.kill(1);
+    deleteSegment(fixture, base, extension);
+    await fixture.start(1);
+    await fixture.time.advance(5000);
+    expect([fixture.partition.leader, replicaOn(fixture, 2).log.logStartOffset]).toEqual([2, 0]);
+    await expectRestored(fixture);
+  });
+
+  test('of the only replica stops consumers, and is reported', async () => {
+    const fixture = await cluster([1]);
+    fixture.kill(1);
+    deleteSegment(fixture, 1, extension);
+    await fixture.start(1);
+    await fixture.time.advance(5000);
+    expect((await fixture.fetched(1, 1)).error).toBe('KAFKA_STORAGE_ERROR');
+    expect(fixture.broker(1).server.scrubber.corruptRanges()).toMatchObject([
+      { from: 1, upTo: 2, state: 'unrepairable', reason: 'segment file was deleted' },
+    ]);
+  });
+
+  test.each([0, 1, 3])('under a running broker is undone from the open file of segment %i', async (base) => {
+    const fixture = await cluster([1]);
+    deleteSegment(fixture, base, extension);
+    await fixture.time.advance(301_000);
+    await expectRestored(fixture);
+  });
+
+  test.each([0, 1])('that a running leader has closed is repaired when a fetch misses segment %i', async (base) => {
+    const fixture = await cluster([1, 2], 4);
+    deleteSegment(fixture, base, extension);
+    expect((await fixture.fetched(1, base)).error).toBe('KAFKA_STORAGE_ERROR');
+    await fixture.time.advance(5000);
+    await expectRestored(fixture);
+  });
+});
