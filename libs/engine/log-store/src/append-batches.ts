@@ -151,6 +151,8 @@ function writeRun(log: LogState, bytes: Buffer, headers: readonly LoggedBatch[])
     if (isNewEpoch && log.epochs.assign(epoch, header.baseOffset)) log.flusher.epochsChanged();
     updateProducerState(log.producers, header, log.segments.active);
   }
+  if (log.epochMarker.update(log.epochs)) log.flusher.directoryChanged();
+  log.doubtfulFrom = undefined;
 }
 
 /** Raises the gap marker over the batches that follow an offset gap. A crash or a truncation may leave any of them last. */

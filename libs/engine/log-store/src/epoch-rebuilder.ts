@@ -1,22 +1,29 @@
-import { NO_EPOCH, type Offset } from '@milena/model';
+import { maxOffset, minOffset, NO_EPOCH, ZERO_OFFSET, type Offset } from '@milena/model';
 import type { BatchHeader } from '@milena/record-batch';
 import type { EpochEntry, LeaderEpochCache } from '@milena/replication';
 
 /**
  * Rebuilds a leader epoch cache from the batches of a log. The CRC does not cover a batch's leader epoch, so an epoch
- * that is out of order with those of its neighbours is left out, and the batch belongs to the epoch before it.
+ * that is out of order with those of its neighbours is left out, and the batch belongs to the epoch before it. Up to a
+ * batch that has the epoch which `recorded` has for it, `recorded` decides: it describes the same log up to there (KIP-101).
  */
 export class EpochRebuilder {
   /** The latest batch. Its epoch is assigned once the next one is known. */
   #pending: BatchHeader | undefined;
   /** Whether the latest epoch of the cache comes from a batch, and not from the checkpoint, which has no checksum. */
   #isConfirmed = false;
+  /** The end of the last batch that agreed with `recorded`. */
+  #agreedEnd = ZERO_OFFSET;
 
-  constructor(private readonly epochs: LeaderEpochCache) {}
+  constructor(
+    private readonly epochs: LeaderEpochCache,
+    private readonly recorded: LeaderEpochCache,
+  ) {}
 
   /** Forgets the epochs from offset `at` on, because those batches are about to be added. */
   restartAt(at: Offset): void {
     if (this.#pending !== undefined && this.#pending.baseOffset >= at) this.#pending = undefined;
+    this.#agreedEnd = minOffset(this.#agreedEnd, at);
     this.epochs.truncateFromEnd(at);
   }
 
@@ -25,6 +32,7 @@ export class EpochRebuilder {
     if (header.partitionLeaderEpoch < 0) return;
     this.#assignPending(header.partitionLeaderEpoch);
     this.#pending = header;
+    if (header.partitionLeaderEpoch === this.recorded.epochAt(header.baseOffset)) this.#assignRecorded(header);
   }
 
   /** Adds the epochs that begin in a part of the log whose batches are missing, unless the cache still has them. */
@@ -38,6 +46,18 @@ export class EpochRebuilder {
   finish(): void {
     this.#assignPending(undefined);
     this.#pending = undefined;
+  }
+
+  #assignRecorded({ baseOffset, nextOffset }: BatchHeader): void {
+    const { epochs, recorded } = this;
+    const from = maxOffset(this.#agreedEnd, recorded.entries[0]?.startOffset ?? ZERO_OFFSET);
+    epochs.truncateFromEnd(from);
+    epochs.assign(recorded.epochAt(from), from);
+    for (const { epoch, startOffset } of recorded.entries)
+      if (startOffset > from && startOffset <= baseOffset) epochs.assign(epoch, startOffset);
+    this.#agreedEnd = nextOffset;
+    this.#pending = undefined;
+    this.#isConfirmed = true;
   }
 
   #assignPending(next: number | undefined): void {

@@ -1,11 +1,12 @@
 import { MalformedInput } from '@milena/bytes';
-import { maxOffset, minOffset, NO_EPOCH, ZERO_OFFSET, type Offset } from '@milena/model';
+import { addOffset, maxOffset, minOffset, NO_EPOCH, ZERO_OFFSET, type Offset } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import { LeaderEpochCache, ProducerState, type EpochEntry } from '@milena/replication';
 import { finishSwaps } from './compaction/swap-segments';
 import { EpochRebuilder } from './epoch-rebuilder';
 import { hasExpectedEpoch } from './integrity/segment-reader';
 import { LEADER_EPOCH_FILE } from './log-flusher';
+import { EpochMarker } from './checkpoints/epoch-marker';
 import { rewriteAfterFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
 import { LogStartMarker } from './checkpoints/log-start-marker';
@@ -40,6 +41,9 @@ export interface LoadedLog {
   readonly segmentGaps: SegmentGaps;
   readonly startMarker: LogStartMarker;
   readonly mirrorMarker: MirrorMarker;
+  readonly epochMarker: EpochMarker;
+  /** The base offset of the last batch, if its leader epoch may have a flipped bit. */
+  readonly doubtfulFrom: Offset | undefined;
   /** Closed segments that are placeholders, or whose indexes were rebuilt, and that may not be fsynced yet. */
   readonly rebuilt: readonly LogSegment[];
   readonly logStartOffset: Offset;
@@ -98,13 +102,7 @@ function listSegments(options: PartitionLogOptions): ListedSegments {
 /** Loads leader-epoch-checkpoint. Returns undefined if the file is missing or corrupt. */
 function loadEpochs(disk: Disk, dir: string): LeaderEpochCache | undefined {
   const text = readTextFile(disk, `${dir}/${LEADER_EPOCH_FILE}`);
-  if (text === undefined) return undefined;
-  try {
-    return new LeaderEpochCache(parseLeaderEpochCheckpoint(text));
-  } catch (error) {
-    if (error instanceof MalformedInput) return undefined;
-    throw error;
-  }
+  return text === undefined ? undefined : unlessMalformed(() => new LeaderEpochCache(parseLeaderEpochCheckpoint(text)));
 }
 
 /** Throws when the bytes at `position` are not corrupt, but in a format or at an offset that Milena cannot read. */
@@ -135,6 +133,15 @@ function endWithoutGaps(segment: LogSegment): number {
   return end;
 }
 
+function unlessMalformed<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof MalformedInput) return undefined;
+    throw error;
+  }
+}
+
 /** Makes a segment that ends at offset `end` count as corrupt from its start, until a scan has found the ranges. */
 function markCorrupt(segment: LogSegment, end: Offset): void {
   const { baseOffset, size } = segment;
@@ -156,6 +163,7 @@ class LogLoader {
   readonly #segmentGaps: SegmentGaps;
   readonly #startMarker: LogStartMarker;
   readonly #mirrorMarker: MirrorMarker;
+  readonly #epochMarker: EpochMarker;
   /** The log start offset that was stored. Unless the log is tiered, its first segment may raise it. */
   readonly #storedStart: Offset;
   /** The checkpointed recovery point, or the marker if that is lower: a truncation may be newer than the checkpoint. */
@@ -182,12 +190,13 @@ class LogLoader {
     this.#segmentGaps = new SegmentGaps(options, names);
     this.#startMarker = new LogStartMarker(options, names);
     this.#mirrorMarker = new MirrorMarker(options, names);
+    this.#epochMarker = new EpochMarker(options, names);
     this.#storedStart = this.#startMarker.offset ?? options.logStartOffset ?? ZERO_OFFSET;
     this.#recoveryPoint = minOffset(recoveryPoint, this.#marker.offset ?? recoveryPoint);
     const epochs = recoveryRules === undefined ? loadEpochs(disk, dir) : undefined;
     this.#epochs = epochs ?? new LeaderEpochCache();
     this.#checkpointedEpochs = [...this.#epochs.entries];
-    this.#epochRebuilder = new EpochRebuilder(this.#epochs);
+    this.#epochRebuilder = new EpochRebuilder(this.#epochs, this.#epochMarker.found);
     this.#rebuildsEpochs = epochs === undefined;
     this.#epochAtStart = this.#epochs.epochAt(this.#storedStart);
   }
@@ -279,8 +288,15 @@ class LogLoader {
   }
 
   #surroundings(previousEnd: Offset, nextSegment: LogSegment | undefined): BatchSurroundings {
-    const { recoveryPoint, cleanShutdown } = this.options;
-    return { previousEnd, nextSegment, recoveryPoint, cleanShutdown, gapsEnd: this.#gapMarker.offset };
+    return {
+      previousEnd,
+      nextSegment,
+      mayLackTail: nextSegment !== undefined && nextSegment.baseOffset > this.#closedSegmentsDurableUpTo(),
+      recoveryPoint: this.options.recoveryPoint,
+      durableEnd: this.#recoveryPoint,
+      cleanShutdown: this.options.cleanShutdown,
+      gapsEnd: this.#gapMarker.offset,
+    };
   }
 
   /**
@@ -360,6 +376,8 @@ class LogLoader {
     let gapsEnd = ZERO_OFFSET;
     for (const { header, position } of scanValidBatches(segment.file, segment.baseOffset)) {
       if (recoveryRules?.accepts(header, { offset: end, epoch: this.#epoch }) === false) break;
+      // The owner acknowledges only flushed batches, whose epoch the marker has.
+      if (recoveryRules !== undefined && this.#epochMarker.isOneBitOff(header)) break;
       if (hasMovedUp(segment, { header, position }, this.#surroundings(end, next))) break;
       if (header.baseOffset > end) gapsEnd = header.nextOffset;
       segment.indexBatch(header, position, config.indexIntervalBytes);
@@ -466,6 +484,8 @@ class LogLoader {
       segmentGaps: this.#segmentGaps,
       startMarker: this.#startMarker,
       mirrorMarker: this.#mirrorMarker,
+      epochMarker: this.#epochMarker,
+      doubtfulFrom: this.#doubtfulFrom(),
       rebuilt: [...rebuilt, ...placeholders],
       logStartOffset: start,
       logEndOffset: this.#end,
@@ -473,6 +493,24 @@ class LogLoader {
       isAsLeft: cleanShutdown && this.#scanned.length === 0 && !this.#rebuildsEpochs && !cutsEpochs && !this.#isNew,
       recovery: { scannedSegments: this.#scanned.length, truncatedBytes: this.#truncatedBytes, lostDurableData },
     };
+  }
+
+  /**
+   * Finds a last batch that alone contradicts the epoch marker, in one bit. Either that bit has flipped, or the batch began
+   * an epoch and a crash has lost the change of the marker. No later batch decides, so the batch keeps its epoch.
+   */
+  #doubtfulFrom(): Offset | undefined {
+    const { found } = this.#epochMarker;
+    if (this.#end === 0) return undefined;
+    const last = addOffset(this.#end, -1);
+    if ([NO_EPOCH, this.#epochs.epochAt(last)].includes(found.epochAt(last))) return undefined;
+    const header = unlessMalformed(() => this.#segments.from(last)[0]?.find(last))?.header;
+    if (header === undefined || !this.#epochMarker.isOneBitOff(header)) return undefined;
+    const { baseOffset, partitionLeaderEpoch: epoch } = header;
+    const before = baseOffset === 0 ? undefined : addOffset(baseOffset, -1);
+    const isConfirmed =
+      before !== undefined && this.#epochs.epochAt(before) === epoch && found.epochAt(before) !== epoch;
+    return isConfirmed ? undefined : baseOffset;
   }
 
   #remove(segment: LogSegment): void {

@@ -9,6 +9,7 @@ import type { LogFlusher } from './log-flusher';
 import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import type { PartitionMetadata } from './checkpoints/partition-metadata';
 import type { ProducerSnapshots } from './checkpoints/producer-snapshots';
+import type { EpochMarker } from './checkpoints/epoch-marker';
 import type { LogStartMarker } from './checkpoints/log-start-marker';
 import type { MirrorMarker } from './checkpoints/mirror-marker';
 import type { OffsetMarker } from './checkpoints/offset-marker';
@@ -34,6 +35,7 @@ export interface LogState {
   readonly segmentGaps: SegmentGaps;
   readonly startMarker: LogStartMarker;
   readonly mirrorMarker: MirrorMarker;
+  readonly epochMarker: EpochMarker;
   readonly staleState: StaleStateMarker;
   readonly metadata: PartitionMetadata;
   readonly flusher: LogFlusher;
@@ -51,6 +53,8 @@ export interface LogState {
    * after a truncation inside an offset gap.
    */
   writtenEndOffset: Offset;
+  /** The base offset of the last batch, if the start has found that its leader epoch may have a flipped bit. */
+  doubtfulFrom: Offset | undefined;
   /** The first offset that has not been compacted. Below it, each key occurs at most once. */
   firstDirtyOffset: Offset;
   /** Number of times the log was truncated. Compaction uses it to detect a concurrent truncation. */

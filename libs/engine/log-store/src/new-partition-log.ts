@@ -3,6 +3,7 @@ import { inlineQueue } from '@milena/platform';
 import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
+import { EpochMarker } from './checkpoints/epoch-marker';
 import { LogStartMarker } from './checkpoints/log-start-marker';
 import { MirrorMarker } from './checkpoints/mirror-marker';
 import { OffsetMarker } from './checkpoints/offset-marker';
@@ -45,6 +46,8 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     segmentGaps: new SegmentGaps(options, []),
     startMarker: new LogStartMarker(options, []),
     mirrorMarker,
+    epochMarker: new EpochMarker(options, []),
+    doubtfulFrom: undefined,
     staleState: new StaleStateMarker(disk, dir),
     flusher: new LogFlusher(flushed, ZERO_OFFSET, { parents: [parentDirectory(dir)], isAsLeft: false }),
     recovery: { scannedSegments: 0, truncatedBytes: 0, lostDurableData: false },

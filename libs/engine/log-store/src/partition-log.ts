@@ -113,6 +113,11 @@ export class PartitionLog {
     return this.log.logEndOffset;
   }
 
+  /** The log end offset, or the base offset of the last batch if its leader epoch may have a flipped bit (decision 101). */
+  get confirmedEndOffset(): Offset {
+    return this.log.doubtfulFrom ?? this.log.logEndOffset;
+  }
+
   /** The kernel has all records below this offset. The others are in the queue of the log directory. */
   get writtenOffset(): Offset {
     return this.log.unwritten.firstOffset ?? this.log.logEndOffset;

@@ -114,6 +114,7 @@ function markTruncation(log: LogState, at: Offset): void {
 function settle(log: LogState, end: Offset): void {
   log.truncations += 1;
   log.logEndOffset = end;
+  log.doubtfulFrom = undefined;
   log.unwritten.truncated(end);
   setLogStartOffset(log, minOffset(log.logStartOffset, end));
   log.firstDirtyOffset = minOffset(log.firstDirtyOffset, end);

@@ -1,5 +1,5 @@
 import type { Plain } from '@milena/cluster-protocol';
-import { compareTopicPartitions, offset, type TopicPartition } from '@milena/model';
+import { compareTopicPartitions, NO_EPOCH, NO_NODE, offset, type Offset, type TopicPartition } from '@milena/model';
 import type { EpochStart, ReplicaLog } from '@milena/proto/broker/broker_admin';
 import type { HostedPartitions } from './partition/hosted-partitions';
 import type { Partition } from './partition/partition';
@@ -33,10 +33,20 @@ export function createReplicaLogs(hosted: HostedPartitions): ReplicaLogs {
   };
 }
 
-function logOf({ topicPartition, log, highWatermark, leaderState, tiering }: Partition): Plain<ReplicaLog> {
-  const { logStartOffset, logEndOffset, sizeInBytes: sizeBytes } = log;
+/** The controller compares the logs of a partition without a leader, and must not go by a batch whose epoch is in doubt. */
+function endOf({ log, leader }: Partition): Offset {
+  return leader.leaderId === NO_NODE ? log.confirmedEndOffset : log.logEndOffset;
+}
+
+function logOf(partition: Partition): Plain<ReplicaLog> {
+  const { topicPartition, log, highWatermark, leaderState, tiering } = partition;
+  const { logStartOffset, sizeInBytes: sizeBytes } = log;
+  const logEndOffset = endOf(partition);
   // Not the log's latest epoch: a leader starts an epoch before it has a record in it.
-  const lastEpoch = log.epochAt(offset(Math.max(logStartOffset, logEndOffset - 1)));
+  const lastEpoch =
+    logEndOffset <= logStartOffset && logEndOffset < log.logEndOffset
+      ? NO_EPOCH
+      : log.epochAt(offset(Math.max(logStartOffset, logEndOffset - 1)));
   const isLeader = leaderState !== undefined;
   const copyBytes = isLeader ? tiering.newReplicaBytes : undefined;
   return {
@@ -52,9 +62,10 @@ function logOf({ topicPartition, log, highWatermark, leaderState, tiering }: Par
   };
 }
 
-function epochStartsOf({ log }: Partition): readonly Plain<EpochStart>[] {
+function epochStartsOf(partition: Partition): readonly Plain<EpochStart>[] {
+  const { log } = partition;
   const starts: Plain<EpochStart>[] = [];
-  for (let end = log.logEndOffset; end > log.logStartOffset && starts.length < EPOCH_STARTS_MAX;) {
+  for (let end = endOf(partition); end > log.logStartOffset && starts.length < EPOCH_STARTS_MAX;) {
     const epoch = log.epochAt(offset(end - 1));
     if (epoch < 0) break;
     end = offset(Math.max(log.logStartOffset, log.endOffsetForEpoch(epoch - 1).endOffset));

@@ -11,8 +11,12 @@ export interface BatchSurroundings {
   /** The end offset of the previous batch, or the segment's base offset. */
   readonly previousEnd: Offset;
   readonly nextSegment: LogSegment | undefined;
-  /** The checkpointed recovery point. */
+  /** Whether a power failure may have lost the last batches before `nextSegment`. */
+  readonly mayLackTail: boolean;
+  /** The checkpointed recovery point. It may predate a truncation, so it confirms only a batch that ends exactly there. */
   readonly recoveryPoint: Offset;
+  /** The recovery point, unless a later truncation or roll has lowered it. */
+  readonly durableEnd: Offset;
   readonly cleanShutdown: boolean;
   /** The offset of the log's gap marker. */
   readonly gapsEnd: Offset;
@@ -20,21 +24,28 @@ export interface BatchSurroundings {
 
 /**
  * Whether corruption has raised the base offset of a batch. Neither the next batch, the next segment, the recovery point
- * nor the gap marker may confirm its place. A log that Kafka wrote has no marker, so there must be evidence too: one
- * flipped bit explains the gap, or the batch would end at the recovery point of a clean shutdown without the gap.
+ * nor the gap marker may confirm its place. A log that Kafka wrote has no marker, so there must be evidence too: with
+ * one bit cleared, the batch would close the gap or fit before what follows it; or it would end at the recovery point of a clean
+ * shutdown without the gap.
  */
 export function hasMovedUp(
   segment: LogSegment,
   { header, position }: ScannedBatch,
-  { previousEnd, nextSegment, recoveryPoint, cleanShutdown, gapsEnd }: BatchSurroundings,
+  { previousEnd, nextSegment, mayLackTail, recoveryPoint, durableEnd, cleanShutdown, gapsEnd }: BatchSurroundings,
 ): boolean {
   const gap = header.baseOffset - previousEnd;
   if (gap <= 0) return false;
-  const flipped = BigInt(header.baseOffset) ^ BigInt(previousEnd);
-  const isOneBit = (flipped & (flipped - 1n)) === 0n;
-  if (!isOneBit && !(cleanShutdown && header.nextOffset - gap === recoveryPoint)) return false;
-  const following = baseOffsetAt(segment, position + header.sizeInBytes) ?? nextSegment?.baseOffset;
-  return header.nextOffset > (following ?? Math.max(recoveryPoint, gapsEnd));
+  const nextBase = nextSegment?.baseOffset;
+  const segmentEnd = mayLackTail && header.nextOffset < (nextBase ?? 0) ? undefined : nextBase;
+  const following = baseOffsetAt(segment, position + header.sizeInBytes) ?? segmentEnd;
+  const excess = header.nextOffset - (following ?? Math.max(durableEnd, gapsEnd));
+  if (excess <= 0 || (following === undefined && header.nextOffset === recoveryPoint)) return false;
+  if (cleanShutdown && header.nextOffset - gap === recoveryPoint) return true;
+  for (let bit = 1; bit <= gap; bit *= 2) {
+    const isSet = Math.floor(header.baseOffset / bit) % 2 === 1;
+    if (isSet && (bit === gap || bit >= excess)) return true;
+  }
+  return false;
 }
 
 function baseOffsetAt({ file }: LogSegment, position: number): Offset | undefined {

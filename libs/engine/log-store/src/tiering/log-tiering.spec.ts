@@ -342,7 +342,8 @@ describe('a tiered log', () => {
     await deleteBelow(written, localStart);
     expect([open().tiering.lacksEpochs, written.tiering.lacksEpochs]).toEqual([false, false]);
     await written.close();
-    disk.removeFile(`${DIR}/${LEADER_EPOCH_FILE}`);
+    for (const name of disk.list(DIR))
+      if (name === LEADER_EPOCH_FILE || name.startsWith('epochs-')) disk.removeFile(`${DIR}/${name}`);
     const log = open(disk);
     expect(log.tiering.lacksEpochs).toBe(true);
     log.tiering.restoreEpochs([0, localStart].map((start) => ({ epoch: start, startOffset: at(start) })));

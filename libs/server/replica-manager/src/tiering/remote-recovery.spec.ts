@@ -8,6 +8,12 @@ import { encodeLostMarkers, producersWithLostMarker } from './lost-markers';
 
 const PARTITION = { topic: TOPIC.name, partition: 0 };
 
+/** Deletes leader-epoch-checkpoint and the epoch marker of a broker. */
+function loseEpochs(brokers: Brokers, id: number): void {
+  const disk = brokers.disk(id);
+  for (const name of disk.list('/data/events-0')) if (name.includes('epoch')) disk.removeFile(`/data/events-0/${name}`);
+}
+
 /** Like `withUpload`, and then uploads offset 3 and writes offset 4. The local logs begin at offset 3. */
 async function withTwoUploads(options?: ClusterFixtureOptions): Promise<Brokers> {
   const brokers = await withUpload(NO_LOCAL_RETENTION, options);
@@ -162,7 +168,7 @@ describe('a new replica of a tiered partition', () => {
   it('gets lost leader epochs back from the remote log, and uploads nothing before', async () => {
     const brokers = await withUpload(NO_LOCAL_RETENTION);
     brokers.kill(2);
-    brokers.disk(2).removeFile('/data/events-0/leader-epoch-checkpoint');
+    loseEpochs(brokers, 2);
     brokers.store.isDown = true;
     await brokers.start(2);
     await brokers.elect(2);
@@ -283,7 +289,7 @@ describe('a follower that is behind the remote log', () => {
   it('needs only the remote end for its lost epochs, and requests it only once, even if that has none', async () => {
     const brokers = await withUpload(NO_LOCAL_RETENTION, FULL_COPY);
     brokers.kill(2);
-    brokers.disk(2).removeFile('/data/events-0/leader-epoch-checkpoint');
+    loseEpochs(brokers, 2);
     brokers.store.points.set(3, { ...brokers.store.points.get(3)!, epochs: [] });
     brokers.store.isDown = true;
     await brokers.start(2);
