@@ -75,7 +75,6 @@ describe('a mistake that Kafka accepts', () => {
     ['config set broker 1 --delete log.retention.mss', 'did you mean log.retention.ms?'],
     ['config set topic orders --delete retension.ms', 'did you mean retention.ms?'],
     ['config set broker 9 log.retention.ms=1', 'no such live broker'],
-    ['topic delete orders _schemas', 'issue the same schema ids again'],
     ['topic create _schemas --config confluent.value.schema.validation=true', 'block all registrations'],
     ['config set topic _schemas confluent.key.schema.validation=TRUE', 'block all registrations'],
   ])('fails: %s', async (line, message) => {

@@ -129,7 +129,8 @@ async function checkLocalSchemasStay(clusters: LinkedClusters) {
   await clusters.mirror('update --no-schemas');
   const ids = cluster.ids('registry');
   for (const id of ids) await cluster.kill9('registry', id);
-  await local(clusters, 'topic delete _schemas --force');
+  await local(clusters, 'config set topic _schemas schema.registry.topic.protected=false');
+  await local(clusters, 'topic delete _schemas');
   for (const id of ids) cluster.restart('registry', id);
   await untilStatus(
     'the subjects',

@@ -1,4 +1,4 @@
-import { deepStrictEqual, match } from 'node:assert/strict';
+import { deepStrictEqual, match, rejects } from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
@@ -133,6 +133,7 @@ async function ownIdentity(fixture: Fixture) {
   await node.admin('topic create orders');
   await node.admin('acl allow * READ topic *');
   await node.admin('acl deny * ALL topic _schemas');
+  await rejects(node.admin('topic delete _schemas'), /issue their ids again/);
   const keystore = await directory.certificate('stolen', '--role', 'registry');
   const config = directory.file('stolen.properties');
   writeProperties(config, { ...directory.stores, 'security.protocol': 'SSL', 'ssl.keystore.location': keystore });

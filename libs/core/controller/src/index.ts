@@ -70,6 +70,7 @@ export {
   type CreateTopicsRequest,
   type CreateTopicsResponse,
 } from './topics/create-topics';
+export { protectedTopicError } from './topics/schemas-topic-error';
 export { topicCollisionKey } from './topics/taken-names';
 export { TOPIC_NAME_MAX_LENGTH, topicNameError } from './topics/topic-name';
 export {

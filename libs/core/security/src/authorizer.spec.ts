@@ -27,7 +27,9 @@ describe('Authorizer', () => {
       { principal: REGISTRY_PRINCIPAL, remoteAddress: 'a:1' },
       'test',
     );
-    expect(access.allowedOperations('TOPIC', '_schemas').join()).toBe('READ,WRITE,CREATE,DESCRIBE,DESCRIBE_CONFIGS');
+    expect(access.allowedOperations('TOPIC', '_schemas').join()).toBe(
+      'READ,WRITE,CREATE,DESCRIBE,DESCRIBE_CONFIGS,ALTER_CONFIGS',
+    );
     expect(access.allowedOperations('TOPIC', '_schemas2')).toEqual([]);
     expect(access.allowedOperations('GROUP', '_schemas')).toEqual([]);
     expect(access.allowedOperations('CLUSTER')).toEqual([]);

@@ -10,7 +10,7 @@ export const REGISTRY_PRINCIPAL = 'Service:schema-registry';
 
 /** The fixed rules for `REGISTRY_PRINCIPAL`, instead of the cluster's ACLs: it may use its topic and nothing else. */
 export function registryRules(topic: string): AccessRules {
-  const acls = (['READ', 'WRITE', 'CREATE', 'DESCRIBE_CONFIGS'] as const).map((operation): Acl => ({
+  const acls = (['READ', 'WRITE', 'CREATE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'] as const).map((operation): Acl => ({
     resourceType: 'TOPIC',
     resourceName: topic,
     patternType: 'LITERAL',

@@ -4,7 +4,13 @@ export { problemText, type ConfigEntry, type ConfigOrigin, type ConfigProblem, t
 export { hasConfigVariable, replaceConfigVariables, type ConfigVariable } from './security/config-variables';
 export { withoutDynamicConfigs, type EffectiveServerConfig, type ServerConfig, type TopicConfig } from './typed-config';
 export { resolveServerConfig } from './resolve-server-config';
-export { resolveTopicConfig, topicKey, topicKeyValidValues, validateTopicConfig } from './topic-config';
+export {
+  isKafkaTopicKey,
+  resolveTopicConfig,
+  topicKey,
+  topicKeyValidValues,
+  validateTopicConfig,
+} from './topic-config';
 export { listItems, parseValue } from './parse-value';
 export { DISK_RESERVE_RESUME_FACTOR, diskReserveBytes } from './disk-reserve-bytes';
 export { jaasLoginModule, jaasUsers, parseJaasFile } from './security/jaas-config';

@@ -85,7 +85,12 @@ export function topicKey(key: string): KeyDefinition | undefined {
 
 /** Whether Apache Kafka has a topic config that is in `TOPIC_KEYS`. */
 export function isKafkaTopicKey(key: string): boolean {
-  const ownKeys = [REASSIGNMENT_THROTTLE_KEY, 'remote.upload.interval.ms', 'remote.log.restore.in.progress'];
+  const ownKeys = [
+    REASSIGNMENT_THROTTLE_KEY,
+    'remote.upload.interval.ms',
+    'remote.log.restore.in.progress',
+    'schema.registry.topic.protected',
+  ];
   return !ownKeys.includes(key) && !(key in TOPIC_SCHEMA_VALIDATION_KEYS);
 }
 

@@ -29,7 +29,15 @@ export const registryRows: RowGroup = {
     },
     {
       code: 'SCHEMAS_TOPIC_UNSAFE',
-      produce: (operated) => operated.milena(['config', 'set', 'topic', '_schemas', 'cleanup.policy=delete']),
+      produce: (operated) =>
+        operated.milena([
+          'config',
+          'set',
+          'topic',
+          '_schemas',
+          'schema.registry.topic.protected=false',
+          'cleanup.policy=delete',
+        ]),
       remedy: (operated, finding) => operated.follow(finding, /^config set/),
     },
     {

@@ -82,11 +82,6 @@ export function DeleteTopicForm({ topic }: { readonly topic: string }): ReactNod
       onDone={() => flushSync(() => navigate('/topics', { replace: true }))}
     >
       <p>The topic and all its records are deleted. Only a backup can bring them back.</p>
-      {topic === '_schemas' && (
-        <Notice tone="danger" title="This topic has all schemas of the schema registry">
-          Without it, records with schema ids become unreadable, and the registry will issue the same ids again.
-        </Notice>
-      )}
     </ActionForm>
   );
 }

@@ -24,8 +24,6 @@ const GRACE_MS = 5_000;
 const CHANGE_BOUNDS = { timeoutMs: CHANGE_TIMEOUT_MS + GRACE_MS };
 /** A broker limits the elements of a request, so for more topics the CLI lists all reassignments. */
 const NAMED_TOPICS_MAX = 10_000;
-/** The default of `schema.registry.topic`. */
-const SCHEMAS_TOPIC = '_schemas';
 
 export interface CreateOptions extends ClusterOptions {
   readonly partitions?: number;
@@ -179,17 +177,8 @@ const DELETED_COLUMNS: readonly Column<{ readonly name: string; readonly topicId
   { heading: 'ID', cell: ({ topicId }) => topicId },
 ];
 
-export interface DeleteOptions extends ClusterOptions {
-  readonly force?: boolean;
-}
-
 /** `milena topic delete <name>...`. */
-export async function removeTopics(names: readonly string[], options: DeleteOptions): Promise<void> {
-  if (names.includes(SCHEMAS_TOPIC) && options.force !== true)
-    throw new CommandFailure(
-      2,
-      `topic ${SCHEMAS_TOPIC} has all schemas of the schema registry. Without it, records with schema ids become unreadable, and the registry will issue the same schema ids again. To delete it anyway, add --force`,
-    );
+export async function removeTopics(names: readonly string[], options: ClusterOptions): Promise<void> {
   await withCluster(options, async ({ any: client }) => {
     const body = {
       topics: names.map((name) => ({ name, topicId: ZERO_UUID })),

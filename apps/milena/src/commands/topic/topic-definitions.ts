@@ -24,7 +24,7 @@ import type { ElectLeaderOptions } from './elect-leader';
 import type { ReassignOptions } from './reassign-commands';
 import type { SearchOptions } from './search-records';
 import type { ReplicationFactorOptions } from './set-replication-factor';
-import type { CreateOptions, DeleteOptions } from './topic-commands';
+import type { CreateOptions } from './topic-commands';
 import type { VerifyOptions } from './verify-topic';
 
 /** `milena topic`. */
@@ -68,8 +68,7 @@ export function addTopic(program: MilenaCommand): void {
   clusterCommand(topic, 'delete', 'Delete topics and all their records')
     .example('Delete two topics', 'milena topic delete orders customers')
     .argument('<topic...>', 'Topic names', resourceIds('topics'))
-    .option('--force', "Delete even _schemas, the schema registry's topic")
-    .action(async (names: string[], options: DeleteOptions) => (await commands()).removeTopics(names, options));
+    .action(async (names: string[], options: ClusterOptions) => (await commands()).removeTopics(names, options));
   addSizes(topic);
   addSetReplicationFactor(topic);
   addRecordCommands(topic);

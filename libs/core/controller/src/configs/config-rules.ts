@@ -65,7 +65,8 @@ function topicRules(image: MetadataImage, name: string, server: ServerConfig): R
     check: (entries) => {
       const checked = validateTopicConfig(entries);
       if (!checked.ok) return checked;
-      const error = topicTieringError(image, { name, entries }, server) ?? schemasTopicError({ name, entries }, server);
+      const error =
+        topicTieringError(image, { name, entries }, server) ?? schemasTopicError(image, { name, entries }, server);
       if (error !== undefined) return { ok: false, error };
       if (image.topicByName(name) !== undefined) return checked;
       return failure('UNKNOWN_TOPIC_OR_PARTITION', `The topic '${name}' does not exist.`);

@@ -14,6 +14,7 @@ import { manualAssignmentError } from './manual-assignment';
 import { newPartitionRecords } from './new-topic-records';
 import { placementBrokers } from './placement-brokers';
 import { placeReplicas } from './replica-placement';
+import { protectedTopicError } from './schemas-topic-error';
 import { unknownTopic } from './unknown-topic';
 
 /** One topic of a CreatePartitions request. */
@@ -53,11 +54,11 @@ export function createPartitions(
   request: CreatePartitionsRequest,
   context: CreatePartitionsContext,
 ): Decision<CreatePartitionsResponse> {
-  const readOnlyError = ({ id, name }: TopicImage): Failure | undefined =>
+  const topicError = ({ id, name }: TopicImage): Failure | undefined =>
     isReadOnlyMirror(image.mirrorTopic(id))
       ? errorOf('POLICY_VIOLATION', `topic '${name}' is a read-only mirror; add the partitions in the source cluster`)
-      : undefined;
-  return addPartitions(image, request, context, readOnlyError);
+      : protectedTopicError(image, name, 'add partitions to');
+  return addPartitions(image, request, context, topicError);
 }
 
 /** Adds partitions to the topics for which `topicError` returns no error. */

@@ -2,6 +2,7 @@ import type { MetadataImage, MetadataRecord, TopicImage } from '@milena/metadata
 import { failure, NO_OFFSET, success, type Offset, type Result, type Uuid } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
 import type { Decision } from '../decision';
+import { protectedTopicError } from './schemas-topic-error';
 import { unknownTopic } from './unknown-topic';
 
 /** A topic by name or by id; exactly one is set. */
@@ -44,6 +45,8 @@ export function deleteTopics(
       mentions > 1 ? failure('INVALID_REQUEST', 'duplicate topic in the request') : resolve(image, reference, defaults);
     if (!found.ok) return { ...reference, result: found };
     const { id, name } = found.value;
+    const error = protectedTopicError(image, name, 'delete');
+    if (error !== undefined) return { name, topicId: id, result: { ok: false, error } };
     records.push({ type: 'RemoveTopicRecord', topicId: id });
     return { name, topicId: id, result: success(null) };
   });

@@ -27,7 +27,7 @@ export function topicConfigRules(image: MetadataImage, server: ServerConfig): To
     rejection(name, entries) {
       const checked = validateTopicConfig(entries);
       if (!checked.ok) return checked.error;
-      return topicTieringError(image, { name, entries }, server) ?? schemasTopicError({ name, entries }, server);
+      return topicTieringError(image, { name, entries }, server) ?? schemasTopicError(image, { name, entries }, server);
     },
     effective(entries) {
       const key = JSON.stringify([...entries]);

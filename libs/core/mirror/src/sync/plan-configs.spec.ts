@@ -26,6 +26,11 @@ describe('planConfigs', () => {
     });
   });
 
+  it("neither copies nor removes the protection of the schema registry's topic", () => {
+    const configs = { 'schema.registry.topic.protected': 'true' };
+    expect([plan({ set: configs }).changes, plan({ local: configs }).changes]).toEqual([{}, {}]);
+  });
+
   it('deletes what the source no longer sets, but never falls back to the retention of this cluster', () => {
     const local = { 'segment.ms': '5', 'message.timestamp.after.max.ms': '7', 'retention.ms': '-1', 'flush.ms': '1' };
     expect(plan({ set: { 'flush.ms': '1' }, local })).toStrictEqual({

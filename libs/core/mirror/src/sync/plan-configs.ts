@@ -16,8 +16,8 @@ const EFFECTIVE_KEYS: ReadonlySet<string> = new Set([
   'retention.ms',
 ]);
 
-/** Throttles and tiered storage depend on the brokers of a cluster. */
-const LOCAL_KEY = /\.throttled\.|^remote\.|^local\.retention\./;
+/** Throttles and tiered storage depend on the brokers of a cluster, and each cluster's registry protects its own topic. */
+const LOCAL_KEY = /\.throttled\.|^remote\.|^local\.retention\.|^schema\.registry\./;
 
 /** The key that Kafka 3.6 has split into two, and that Kafka 4.0 has removed (KIP-937). */
 const TIMESTAMP_DIFFERENCE_KEY = 'message.timestamp.difference.max.ms';

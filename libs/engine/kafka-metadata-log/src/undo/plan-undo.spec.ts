@@ -117,6 +117,13 @@ describe('planUndo', () => {
     expect(after.configValue({ type: 'TOPIC', name: 'orders' }, 'retention.ms')).toBe('5');
   });
 
+  it('hands over no topic config that only Milena has', () => {
+    const own = ['schema.registry.topic.protected', 'confluent.key.schema.validation'].map((key) =>
+      config(key, 'true'),
+    );
+    expect([...undo(topic(), [...topic(), ...own]).after.config({ type: 'TOPIC', name: 'orders' })]).toEqual([]);
+  });
+
   it('removes a topic config that was removed, but not one that Milena does not know', () => {
     const { after } = undo([...topic(), config('retention.ms', '5'), config('vendor.key', 'x')], topic());
     expect([...after.config({ type: 'TOPIC', name: 'orders' }).keys()]).toEqual(['vendor.key']);

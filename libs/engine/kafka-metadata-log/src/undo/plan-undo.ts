@@ -1,4 +1,4 @@
-import { topicKey } from '@milena/config-schema';
+import { isKafkaTopicKey, topicKey } from '@milena/config-schema';
 import {
   isReadOnlyMirror,
   isTieredTopic,
@@ -81,8 +81,8 @@ function* configRecords(
   const before = kafka.topicById(topic.id) === undefined ? new Map<string, string>() : kafka.config(resource);
   const record = { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: topic.name } as const;
   for (const [name, value] of now) {
-    // Kafka would reject every later change of a topic with this key, which it does not know.
-    if (before.get(name) !== value && name !== 'remote.upload.interval.ms') yield { ...record, name, value };
+    // Kafka would reject every later change of a topic with a key that it does not know.
+    if (before.get(name) !== value && (isKafkaTopicKey(name) || before.has(name))) yield { ...record, name, value };
   }
   // A key that Milena does not know was left out by the adoption, not removed by an operator.
   for (const name of before.keys()) if (!now.has(name) && topicKey(name) !== undefined) yield { ...record, name };

@@ -15,6 +15,14 @@ export const TOPIC_KEYS = {
   ),
   ...TOPIC_THROTTLE_KEYS,
   ...TOPIC_SCHEMA_VALIDATION_KEYS,
+  'schema.registry.topic.protected': {
+    type: 'boolean',
+    default: 'false',
+    scope: 'topic',
+    update: 'cluster-wide',
+    doc: 'Whether the controller rejects the deletion of the topic, new partitions, and configs that can lose records. The schema registry sets it to true on its topic, unless the topic sets it already.',
+    differs: 'Not a Kafka config. DescribeConfigs of a topic lists it only if the topic sets it.',
+  },
   'cleanup.policy': {
     type: 'list',
     default: 'delete',

@@ -13,6 +13,7 @@ import {
   incrementalAlterConfigsRpc,
 } from '@milena/cluster-protocol';
 import { checkConfigChanges } from '@milena/config-schema';
+import { protectedTopicError } from '@milena/controller';
 import type { CreatedTopic } from '@milena/controller';
 import { isInternalTopic } from '@milena/metadata';
 import { failure, type Failure, invariant, type Result, success } from '@milena/model';
@@ -105,7 +106,9 @@ export async function deleteTopic(
     const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
     if (!metadata.ok) return metadata;
     const found = findTopic(metadata.value.image, name);
-    return found.ok ? success({}) : found;
+    if (!found.ok) return found;
+    const error = protectedTopicError(metadata.value.image, id, 'delete');
+    return error === undefined ? success({}) : { ok: false, error };
   }
   const applied = context.metadata();
   if (!applied.ok) return applied;

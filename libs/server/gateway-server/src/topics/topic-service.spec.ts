@@ -197,6 +197,10 @@ describe('TopicService, writes', () => {
     const check = (name: string) => fixture.call('TopicService/DeleteTopic', { name, validateOnly: true });
     expect(await check('topics/old')).toEqual({});
     expect((await check('topics/none')).failure?.code).toBe('UNKNOWN_TOPIC_OR_PARTITION');
+    const protection = { name: 'schema.registry.topic.protected', value: 'true' };
+    fixture.log.commit([{ type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 'old', ...protection }]);
+    await fixture.pollReadiness();
+    expect((await check('topics/old')).failure?.code).toBe('POLICY_VIOLATION');
   });
 
   it("names the field that caused the controller's error", async () => {

@@ -1,11 +1,13 @@
 import { responseResult, type KafkaClient } from '@milena/kafka-client';
-import { createTopics, describeConfigs } from '@milena/kafka-protocol';
+import { createTopics, describeConfigs, incrementalAlterConfigs } from '@milena/kafka-protocol';
 import { failure, success, type Result } from '@milena/model';
 import type { Logger } from '@milena/platform';
 
 const REPLICATION_FACTOR_DEFAULT = 3;
 const CREATION_TIMEOUT_MS = 3_000;
 const TOPIC_RESOURCE = 2;
+const SET_OPERATION = 0;
+const PROTECTED_KEY = 'schema.registry.topic.protected';
 
 export interface SchemasTopicOptions {
   /** The registry's own client. Closing it stops the log. */
@@ -46,8 +48,14 @@ export async function createSchemasTopic(options: SchemasTopicOptions): Promise<
   return success(undefined);
 }
 
-/** Checks that the schemas topic cannot lose or reorder records. Fails with INVALID_CONFIG, and the remedy, if it can. */
-export async function checkSchemasTopic({ client, topic }: SchemasTopicOptions): Promise<Result<void>> {
+/**
+ * Checks that the schemas topic cannot lose or reorder records. Fails with INVALID_CONFIG, and the remedy, if it can.
+ * `needsProtection` is false once the topic is protected, or an operator has turned the protection off.
+ */
+export async function checkSchemasTopic({
+  client,
+  topic,
+}: SchemasTopicOptions): Promise<Result<{ readonly needsProtection: boolean }>> {
   const unsafe = (reason: string) =>
     failure('INVALID_CONFIG', `The registry does not write to topic '${topic}', because ${reason}.`);
   const partitions = await client.metadata.partitionCount(topic);
@@ -57,7 +65,9 @@ export async function checkSchemasTopic({ client, topic }: SchemasTopicOptions):
     ['cleanup.policy', 'compact'],
     ['unclean.leader.election.enable', 'false'],
   ]);
-  const resources = [{ resourceType: TOPIC_RESOURCE, resourceName: topic, configurationKeys: [...required.keys()] }];
+  const resources = [
+    { resourceType: TOPIC_RESOURCE, resourceName: topic, configurationKeys: [...required.keys(), PROTECTED_KEY] },
+  ];
   const response = await client.pool.requestAny(describeConfigs, { resources });
   if (!response.ok) return response;
   const described = responseResult(response.value.results[0] ?? { errorCode: -1, configs: [] });
@@ -66,5 +76,18 @@ export async function checkSchemasTopic({ client, topic }: SchemasTopicOptions):
     const value = described.value.configs.find(({ name }) => name === key)?.value;
     if (value !== wanted) return unsafe(`${key}=${value} can lose schemas. Set ${key}=${wanted} on the topic`);
   }
-  return success(undefined);
+  return success({ needsProtection: !described.value.configs.some(({ name }) => name === PROTECTED_KEY) });
+}
+
+/** Makes the controller reject the deletion of the schemas topic, and changes that can lose its records (decision 104). */
+export async function protectSchemasTopic({ client, topic }: SchemasTopicOptions): Promise<Result<unknown>> {
+  // A policy that the topic only inherits could change with the brokers' default.
+  const configs = Object.entries({ 'cleanup.policy': 'compact', [PROTECTED_KEY]: 'true' }).map(([name, value]) => ({
+    name,
+    configOperation: SET_OPERATION,
+    value,
+  }));
+  const resources = [{ resourceType: TOPIC_RESOURCE, resourceName: topic, configs }];
+  const response = await client.pool.requestAny(incrementalAlterConfigs, { resources, validateOnly: false });
+  return response.ok ? responseResult(response.value.responses[0] ?? { errorCode: -1 }) : response;
 }

@@ -1,5 +1,13 @@
 import { FakeCluster } from '@milena/kafka-client/testing';
-import { createTopics, describeConfigs, fetch, listOffsets, metadata, produce } from '@milena/kafka-protocol';
+import {
+  createTopics,
+  describeConfigs,
+  fetch,
+  incrementalAlterConfigs,
+  listOffsets,
+  metadata,
+  produce,
+} from '@milena/kafka-protocol';
 import { errorCode, offset, timestampMs, uuidFromBytes, type ErrorName } from '@milena/model';
 import { noMeter, silentLogger } from '@milena/platform';
 import { decodeRecords, encodeBatch } from '@milena/record-batch';
@@ -7,6 +15,7 @@ import type { SchemaLogRecord } from './schema-log';
 import { TopicSchemaLog, type TopicSchemaLogOptions } from './topic-schema-log';
 
 const TOPIC = '_schemas';
+const PROTECTED = 'schema.registry.topic.protected';
 const idOf = (byte: number) => uuidFromBytes(Buffer.alloc(16, byte));
 const record = (key: string, value: string | null = 'v'): SchemaLogRecord => ({
   key: Buffer.from(key),
@@ -28,6 +37,7 @@ class Brokers extends FakeCluster {
   divergingEpoch: { epoch: number; endOffset: number } | null = null;
   produceError: ErrorName | undefined;
   listOffsetsError: ErrorName = 'NONE';
+  alterError: ErrorName = 'NONE';
   afterFetch = (): void => undefined;
 
   constructor() {
@@ -43,6 +53,11 @@ class Brokers extends FakeCluster {
       const flags = { readOnly: false, isSensitive: false };
       const configs = Object.entries(this.configs).map(([name, value]) => ({ name, value, ...flags }));
       return { throttleTimeMs: 0, results: [{ errorCode: 0, resourceType: 2, resourceName: TOPIC, configs }] };
+    });
+    this.on(incrementalAlterConfigs, ({ resources }) => {
+      if (this.alterError === 'NONE') for (const { name, value } of resources[0]!.configs) this.configs[name] = value!;
+      const result = { errorCode: errorCode(this.alterError), errorMessage: null };
+      return { throttleTimeMs: 0, responses: [{ ...result, resourceType: 2, resourceName: TOPIC }] };
     });
     this.on(listOffsets, ({ topics }, broker) => {
       const found = topics[0]!.partitions[0]!.timestamp === -1 ? this.#end(broker) : 0;
@@ -142,6 +157,26 @@ describe('TopicSchemaLog', () => {
     expect(await append('b', 1)).toEqual({ ok: false, error });
     expect(log.problem).toEqual(error);
     expect(brokers.records).toHaveLength(1);
+  });
+
+  it('protects a topic that it takes over as soon as it may, and writes meanwhile', async () => {
+    const brokers = new Brokers();
+    brokers.alterError = 'TOPIC_AUTHORIZATION_FAILED';
+    const { keys, append } = brokers.open();
+    await keys();
+    expect(await append('a', 0)).toEqual({ ok: true, value: 'appended' });
+    brokers.alterError = 'NONE';
+    await brokers.time.advance(11_000);
+    expect(brokers.configs[PROTECTED]).toBe('true');
+  });
+
+  it('does not protect a topic again whose protection an operator has turned off', async () => {
+    const { brokers } = await following('a');
+    await brokers.time.advance(100);
+    expect(brokers.configs[PROTECTED]).toBe('true');
+    brokers.configs[PROTECTED] = 'false';
+    await brokers.time.advance(11_000);
+    expect(brokers.configs[PROTECTED]).toBe('false');
   });
 
   it('has its own batch after an append, and the batch of the other writer after a conflict', async () => {

@@ -3,7 +3,7 @@ import { exponentialBackoffMs, failure, success, type Failure, type Result } fro
 import { BackgroundTask, pause, Waiters, type Meter, type TraceContext } from '@milena/platform';
 import { LogReader } from './log-reader';
 import type { SchemaLog, SchemaLogConsumer, SchemaLogRecord, SchemaLogView } from './schema-log';
-import { checkSchemasTopic, createSchemasTopic, type SchemasTopicOptions } from './schemas-topic';
+import { checkSchemasTopic, createSchemasTopic, protectSchemasTopic, type SchemasTopicOptions } from './schemas-topic';
 
 const BACKOFF = { initialMs: 25, maxMs: 500 };
 /** Interval at which the topic's configuration is checked again. */
@@ -34,7 +34,8 @@ export class TopicSchemaLog<State> implements SchemaLog<State> {
   #roundProblem: Failure | undefined;
   #readProblem: Failure | undefined;
   /** The last verdict on the topic's configuration. */
-  #safety: Result<void> | undefined;
+  #safety: Result<unknown> | undefined;
+  #protectionProblem: Failure | undefined;
 
   constructor(
     private readonly options: TopicSchemaLogOptions,
@@ -51,6 +52,7 @@ export class TopicSchemaLog<State> implements SchemaLog<State> {
       run: async () => {
         const checked = await this.#check();
         if (!checked.ok) this.#checks.fail(checked.error.message);
+        else if (checked.value.needsProtection) await this.#protect();
       },
     });
     options.client.closed.addEventListener('abort', () => {
@@ -126,13 +128,22 @@ export class TopicSchemaLog<State> implements SchemaLog<State> {
   }
 
   /** Checks the topic's configuration. If no broker responds, the last verdict stays. */
-  async #check(): Promise<Result<void>> {
+  async #check(): ReturnType<typeof checkSchemasTopic> {
     const checked = await checkSchemasTopic(this.options);
     if (!checked.ok && checked.error.code !== 'INVALID_CONFIG') return checked;
     if (!checked.ok && this.#safety?.ok !== false)
       this.options.logger.error('schemas topic is unsafe; rejecting writes', { error: checked.error.message });
     this.#safety = checked;
     return checked;
+  }
+
+  /** Protects the topic. A failure stops no write, because the controller may be down; the next check tries again. */
+  async #protect(): Promise<void> {
+    const { logger, topic } = this.options;
+    const outcome = await protectSchemasTopic(this.options);
+    if (!outcome.ok && outcome.error.code !== this.#protectionProblem?.code)
+      logger.warn('failed to protect schemas topic from deletion', { topic, error: outcome.error.message });
+    this.#protectionProblem = outcome.ok ? undefined : outcome.error;
   }
 
   /** Finds the committed end of the log and waits for the reader to reach it, for as long as there are callers. */

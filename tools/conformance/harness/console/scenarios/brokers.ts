@@ -11,6 +11,8 @@ export async function run(scenario: Scenario) {
   // The decommission and the balance need a cluster without other topics. A restarted registry creates its topic again.
   const registry = cluster.ids('registry')[0]!;
   await cluster.kill9('registry', registry);
+  const set = { 'schema.registry.topic.protected': 'false' };
+  await admin('TopicService/UpdateTopicConfigs', { name: 'topics/_schemas', set });
   await admin('TopicService/DeleteTopic', { name: 'topics/_schemas' });
   const assignments = [0, 1, 2].map(() => ({ replicaIds: [1] }));
   await admin('TopicService/CreateTopic', { topic: { name: `topics/${TOPIC}` }, assignments });
