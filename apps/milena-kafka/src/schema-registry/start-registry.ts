@@ -51,7 +51,7 @@ export async function startRegistry(engine: SchemaEngine, options: KafkaOptions,
   let log!: LocalSchemaLog<SchemaState>;
   const { handleRest } = new SchemaRegistryServer({
     platform: { clock: nodeClock, timers: nodeTimers, logger, meter: noMeter, tracer: noTracer },
-    engine,
+    engineOf: () => engine,
     defaultLevel: 'BACKWARD',
     openLog: (consumer) => (log = new LocalSchemaLog(consumer, dataDir && join(dataDir, 'schemas.jsonl'))),
     access: (_caller, api) => success(new TestAccess(api)),

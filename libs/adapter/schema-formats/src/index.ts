@@ -1,2 +1,2 @@
-export { createSchemaEngine, type SchemaEngineOptions } from './engine/schema-engine';
+export { createSchemaEngine, createSharedSchemaEngine, type SchemaEngineOptions } from './engine/schema-engine';
 export { SHARED_ENGINE_LIMITS } from './engine/schema-limits';

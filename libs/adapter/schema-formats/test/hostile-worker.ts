@@ -11,6 +11,7 @@ let parseCount = 0;
 function obey(command: string): string {
   const retained: unknown[] = [];
   if (command === 'spin') for (;;);
+  if (command === 'slow') for (const start = process.cpuUsage(); process.cpuUsage(start).user < 500_000;);
   if (command === 'fill heap') for (;;) retained.push(1.5);
   if (command === 'fill buffers') for (;;) retained.push(Buffer.alloc(100_000, Math.sqrt(retained.length)));
   if (command === 'leak') leaked.push(Buffer.alloc(20 * 1024 * 1024));

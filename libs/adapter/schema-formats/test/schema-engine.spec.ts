@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { buildSync } from 'esbuild';
 import type { ResolvedSchema, Result } from '@milena/model';
-import { createSchemaEngine, SHARED_ENGINE_LIMITS, type SchemaEngineOptions } from '../src';
+import { createSchemaEngine, createSharedSchemaEngine, SHARED_ENGINE_LIMITS, type SchemaEngineOptions } from '../src';
 
 const MIB = 1024 * 1024;
 const OPTIONS = { framing: 'plain', messageName: undefined } as const;
@@ -13,8 +13,8 @@ const OPTIONS = { framing: 'plain', messageName: undefined } as const;
 const POSTPONED = /^THROTTLING_QUOTA_EXCEEDED: Other payloads/;
 const directory = mkdtempSync(join(tmpdir(), 'schema-engine-'));
 
-const engineWith = (limits: SchemaEngineOptions = {}) =>
-  createSchemaEngine({ workerFile: join(directory, 'schema-worker.js'), ...limits });
+const workerFile = join(directory, 'schema-worker.js');
+const engineWith = (limits: SchemaEngineOptions = {}) => createSchemaEngine({ workerFile, ...limits });
 const schema = (text: string): ResolvedSchema => ({ type: 'AVRO', text, imports: [] });
 const payloads = (...texts: string[]) => texts.map((text) => Buffer.from(text));
 const textOf = (result: Result<string>) => (result.ok ? result.value : `${result.error.code}: ${result.error.message}`);
@@ -67,15 +67,26 @@ describe('the schema engine', () => {
     expect(textOf(unloadable)).toMatch(/^UNKNOWN_SERVER_ERROR: .*missing module/);
   });
 
-  it.each([{ queuedCallsMax: 2 }, { queuedBytesMax: 12 }])(
-    'rejects calls beyond %o until it has space',
+  it.each([{ queuedCallsMax: 4 }, { queuedBytesMax: 20 }])(
+    'rejects the calls of a principal beyond half of %o until it has space, but not those of another',
     async (limits) => {
-      const engine = engineWith(limits);
-      const results = await Promise.all(['a', 'b', 'c'].map((each) => engine.serialize(schema(each))));
-      expect(results.map(textOf)).toEqual(['a', 'b', expect.stringMatching(/^THROTTLING_QUOTA_EXCEEDED/)]);
-      expect(textOf(await engine.serialize(schema('d')))).toBe('d');
+      const engineOf = createSharedSchemaEngine({ workerFile, ...limits });
+      const calls = ['a', 'b', 'c'].map((each) => engineOf('mallory').serialize(schema(each)));
+      const results = await Promise.all([...calls, engineOf('alice').serialize(schema('d'))]);
+      expect(results.map(textOf)).toEqual(['a', 'b', expect.stringMatching(/^THROTTLING_QUOTA_EXCEEDED/), 'd']);
+      expect(textOf(await engineOf('mallory').serialize(schema('e')))).toBe('e');
     },
   );
+
+  it('does not let each call of a series wait for a slow call of another principal', async () => {
+    const engineOf = createSharedSchemaEngine({ workerFile });
+    const mallory = engineOf('mallory');
+    let slowCount = 0;
+    const slow = Promise.all([1, 2, 3].map(() => mallory.serialize(schema('slow')).then(() => slowCount++)));
+    for (const text of ['a', 'b', 'c', 'd']) await engineOf('alice').serialize(schema(text));
+    expect(slowCount).toBeLessThan(3);
+    await slow;
+  }, 60_000);
 
   it('parses a schema once, unless its references differ or 500 others were used since', async () => {
     const engine = engineWith();

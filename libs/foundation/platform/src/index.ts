@@ -50,7 +50,9 @@ export type { PacketConnection, PacketConnector, PacketHandlers } from './packet
 export { silentLogger, type Logger } from './logger';
 export { RateLimitedWarning } from './rate-limited-warning';
 export { ConcurrencyLimiter } from './concurrency-limiter';
+export { KeyedMutex } from './keyed-mutex';
 export { SerialQueue } from './serial-queue';
+export { SharedLimit } from './shared-limit';
 export { Waiters } from './waiters';
 export { longPollStartMs } from './long-poll-start';
 export { incomingTrace, startRpcSpan, withClientSpan } from './rpc-span';
@@ -70,7 +72,7 @@ export { forEachConcurrently } from './for-each-concurrently';
 export { BoundedQueue } from './bounded-queue';
 export { ONLY_TURN, RequestPipeline, type Turn } from './request-pipeline';
 export { runInSlices, TimeSlicer } from './time-slicer';
-export type { PayloadOptions, SchemaEngine } from './schema-engine';
+export type { PayloadOptions, SchemaEngine, SharedSchemaEngine } from './schema-engine';
 export type { FoundSchema, SchemaLocator, SchemaSource } from './schema-source';
 export type { ByteRange, ObjectBody, ObjectPage, ObjectStore, StoreErrorKind, StoreResult } from './object-store';
 export { isObjectKey, OBJECT_KEYS_MAX } from './object-store';

@@ -43,3 +43,6 @@ export interface SchemaEngine {
     options: PayloadOptions,
   ): Promise<Result<readonly Result<Uint8Array>[]>>;
 }
+
+/** Returns a principal's view of an engine that serves many. No principal's calls can keep those of the others from running. */
+export type SharedSchemaEngine = (principal: string) => SchemaEngine;

@@ -5,7 +5,7 @@ import { createActiveControllerChannel, type ActiveControllerChannel } from '@mi
 import { createRequestValidator, GatewayServer, REQUEST_BYTES_MAX } from '@milena/gateway-server';
 import { invariant } from '@milena/model';
 import { BackgroundTask } from '@milena/platform';
-import { createSchemaEngine, SHARED_ENGINE_LIMITS } from '@milena/schema-formats';
+import { createSharedSchemaEngine, SHARED_ENGINE_LIMITS } from '@milena/schema-formats';
 import {
   createServicePlatform,
   ApiListeners,
@@ -84,7 +84,7 @@ export class GatewayProcess {
       audit: security.audit,
       admitChange: security.auditLog.admitChange,
       newScramCredential,
-      schemaEngine: createSchemaEngine(SHARED_ENGINE_LIMITS),
+      schemaEngineOf: createSharedSchemaEngine(SHARED_ENGINE_LIMITS),
       externalRegistry: externalRegistry(config.server),
       clusterId: () => this.#node.clusterId(),
     });

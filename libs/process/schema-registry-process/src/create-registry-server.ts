@@ -1,7 +1,7 @@
 import type { KafkaClient } from '@milena/kafka-client';
 import { failure, success } from '@milena/model';
 import type { Platform } from '@milena/platform';
-import { createSchemaEngine } from '@milena/schema-formats';
+import { createSharedSchemaEngine } from '@milena/schema-formats';
 import { SchemaRegistryServer, TopicSchemaLog } from '@milena/schema-registry-server';
 import type { CompatibilityLevel } from '@milena/schemas';
 import { Authorizer } from '@milena/security';
@@ -36,7 +36,7 @@ export function createRegistryServer({ security, platform, metadata, client }: R
   };
   return new SchemaRegistryServer({
     platform,
-    engine: createSchemaEngine({
+    engineOf: createSharedSchemaEngine({
       cpuMsMax: server.number('schema.registry.parser.cpu.max.ms'),
       memoryBytesMax: server.number('schema.registry.parser.memory.max.bytes'),
     }),

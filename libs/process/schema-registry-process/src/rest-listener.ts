@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { SharedLimit } from '@milena/platform';
 import { REST_CONTENT_TYPE, type RestHandler, type RestResponse } from '@milena/schema-registry-server';
 import { isCrossOrigin, type HttpHandler, type IdentifyCaller } from '@milena/service-process';
 
@@ -21,15 +22,23 @@ export interface RestListenerOptions {
   readonly identify: IdentifyCaller;
   /** `schema.registry.request.max.bytes`. */
   readonly requestBytesMax: number;
-  /** Total size of the large request and response bodies in memory. A single body may exceed it. */
+  /** Total size of the large request and response bodies in memory, of which one principal gets half. A single body may exceed it. */
   readonly bufferedBytesMax: number;
+}
+
+/** The bytes of one body that count against `bufferedBytesMax`. */
+interface HeldBytes {
+  readonly principal: string;
+  bytes: number;
 }
 
 /** Connects the REST API to Node's HTTP server: authenticates each caller, and bounds the bodies in memory. */
 export class RestListener {
-  #bufferedBytes = 0;
+  readonly #buffered: SharedLimit;
 
-  constructor(private readonly options: RestListenerOptions) {}
+  constructor(private readonly options: RestListenerOptions) {
+    this.#buffered = new SharedLimit(options.bufferedBytesMax);
+  }
 
   readonly handle: HttpHandler = async (request, response, caller, onAuthenticated) => {
     const { method = '', url = '', headers } = request;
@@ -42,20 +51,20 @@ export class RestListener {
     }
     onAuthenticated();
     if (request.socket.destroyed) return;
-    const held = { bytes: 0 };
+    const held = { principal: principal.value, bytes: 0 };
     const hasBody = headers['content-length'] !== undefined || headers['transfer-encoding'] !== undefined;
     const body = hasBody ? await this.#readBody(request, held) : '';
     const from = { principal: principal.value, remoteAddress: caller.peer };
     const result = typeof body === 'string' ? await this.options.handle({ method, url, headers, body }, from) : body;
-    this.#bufferedBytes -= held.bytes;
+    this.#release(held);
     if (result === undefined || request.socket.destroyed) return;
     if (typeof body !== 'string') reject(response, result);
     else if (result.body.length <= SMALL_BODY_BYTES) send(response, result);
-    else this.#sendLarge(request, response, result);
+    else this.#sendLarge(request, response, result, held);
   };
 
   /** Resolves to the body, to the error for the client, or to undefined if the client has disconnected. */
-  #readBody(request: IncomingMessage, held: { bytes: number }): Promise<string | RestResponse | undefined> {
+  #readBody(request: IncomingMessage, held: HeldBytes): Promise<string | RestResponse | undefined> {
     const { requestBytesMax } = this.options;
     const tooLarge = () => error(413, `The request exceeds schema.registry.request.max.bytes (${requestBytesMax}).`);
     if (Number(request.headers['content-length']) > requestBytesMax) return Promise.resolve(tooLarge());
@@ -81,14 +90,12 @@ export class RestListener {
     });
   }
 
-  #sendLarge({ socket }: IncomingMessage, response: ServerResponse, result: RestResponse): void {
-    const held = { bytes: 0 };
+  #sendLarge({ socket }: IncomingMessage, response: ServerResponse, result: RestResponse, held: HeldBytes): void {
     if (!this.#tryHold(held, result.body.length)) return send(response, BUSY);
     const release = (): void => {
       clearTimeout(timer);
       socket.off('close', release);
-      this.#bufferedBytes -= held.bytes;
-      held.bytes = 0;
+      this.#release(held);
     };
     const timer = setTimeout(() => socket.destroy(), FLUSH_TIMEOUT_MS).unref();
     // A pipelined response that is still queued gets no event when its connection closes.
@@ -96,13 +103,18 @@ export class RestListener {
     send(response.once('finish', release), result);
   }
 
-  /** Raises the bytes that one body holds to `bytes`, unless that exceeds the limit. */
-  #tryHold(held: { bytes: number }, bytes: number): boolean {
-    const ofOthers = this.#bufferedBytes - held.bytes;
-    if (ofOthers > 0 && ofOthers + bytes > this.options.bufferedBytesMax) return false;
-    this.#bufferedBytes = ofOthers + bytes;
+  /** Sets the bytes that one body holds to `bytes`. If that exceeds the limit, it holds none. */
+  #tryHold(held: HeldBytes, bytes: number): boolean {
+    this.#release(held);
+    if (!this.#buffered.admits(held.principal, bytes)) return false;
+    this.#buffered.add(held.principal, bytes);
     held.bytes = bytes;
     return true;
+  }
+
+  #release(held: HeldBytes): void {
+    this.#buffered.add(held.principal, -held.bytes);
+    held.bytes = 0;
   }
 }
 

@@ -13,7 +13,9 @@ beforeEach(async () => {
   bodies = [];
   const listener = new RestListener({
     identify: ({ authorization }) =>
-      Promise.resolve(authorization === 'wrong' ? failure('SASL_AUTHENTICATION_FAILED', 'no') : success('User:alice')),
+      Promise.resolve(
+        authorization === 'wrong' ? failure('SASL_AUTHENTICATION_FAILED', 'no') : success(`User:${authorization}`),
+      ),
     handle({ url, body }) {
       bodies.push(body);
       return Promise.resolve({ status: 200, body: 'x'.repeat(Number(url.slice(1))) });
@@ -93,6 +95,12 @@ describe('RestListener', () => {
     slow.sent.end();
     expect(await slow.status).toBe(200);
     for (let round = 0; round < 3; round++) expect(await post('x'.repeat(30 * KIB), {}, 60 * KIB)).toBe(200);
+  });
+
+  it('leaves memory to other users', async () => {
+    await stall();
+    const body = 'x'.repeat(17 * KIB);
+    expect([await post(body), await post(body, { authorization: 'bob' })]).toEqual([429, 200]);
   });
 
   it('frees the memory of a client that disconnects, and does not handle its request', async () => {

@@ -4,7 +4,7 @@ import type { ServerConfig } from '@milena/config-schema';
 import type { LeaderInfo, QuorumLeaderChannel } from '@milena/controller-client';
 import type { ScramCredential } from '@milena/metadata';
 import type { Result } from '@milena/model';
-import type { Platform, SchemaEngine, SchemaSource } from '@milena/platform';
+import type { Platform, SchemaSource, SharedSchemaEngine } from '@milena/platform';
 import type { AppliedMetadata } from './applied-metadata';
 import type { CallHistory } from './metadata/history-calls';
 import type { TopicNames } from './metadata/topic-names';
@@ -81,7 +81,7 @@ export interface GatewayContext {
   /** Calls the cluster's own schema registry on behalf of a caller. */
   readonly registry: RegistryCalls;
   /** Decodes and encodes records with schemas. */
-  readonly schemaEngine: SchemaEngine;
+  readonly schemaEngineOf: SharedSchemaEngine;
   /** The registry at `admin.schema.registry.url`, which replaces the cluster's own for records; undefined for none. */
   readonly externalRegistry: SchemaSource | undefined;
   /** The channel to the leader of the metadata log. */

@@ -93,7 +93,7 @@ export interface GatewayServerOptions {
   /** From `createRequestValidator`. */
   readonly validate: ValidateRequest;
   readonly newScramCredential: GatewayContext['newScramCredential'];
-  readonly schemaEngine: GatewayContext['schemaEngine'];
+  readonly schemaEngineOf: GatewayContext['schemaEngineOf'];
   readonly externalRegistry: GatewayContext['externalRegistry'];
   /** Resolves when the cluster id is known. */
   readonly clusterId: () => Promise<string>;
@@ -222,7 +222,7 @@ export class GatewayServer {
         this.#brokers.send({ image: this.#follower.image, brokerId }, rpc, request, call, timeoutMs),
       nodes: this.#nodes,
       registry: new RegistryCalls(this.#registry),
-      schemaEngine: this.options.schemaEngine,
+      schemaEngineOf: this.options.schemaEngineOf,
       externalRegistry: this.options.externalRegistry,
       quorum: this.#quorum,
     };

@@ -1,6 +1,6 @@
 import type { Plain } from '@milena/cluster-protocol';
 import { ANY_RECORD_NAME, success, type Result } from '@milena/model';
-import type { SchemaEngine } from '@milena/platform';
+import type { SharedSchemaEngine } from '@milena/platform';
 import type { GetStatusResponse, SubjectSchemaIds } from '@milena/proto/registry/registry';
 import { registryFailure, type CompatibilityLevel, type RegistryResult } from '@milena/schemas';
 import type { Access } from '@milena/security';
@@ -30,7 +30,7 @@ import { createRestHandler, type RestHandler } from './rest/rest-handler';
 const CALL_TIMEOUT_MS = 30_000;
 
 export interface SchemaRegistryServerOptions extends RegistryStoreOptions {
-  readonly engine: SchemaEngine;
+  readonly engineOf: SharedSchemaEngine;
   /** The compatibility level that applies while no global level is set. */
   readonly defaultLevel: CompatibilityLevel;
   /** Whether to reject the changes that Confluent's registry accepts, but that a reader may fail on. Default: false. */
@@ -50,9 +50,9 @@ export class SchemaRegistryServer {
   readonly #recordNames: RecordNameIndex;
 
   constructor(private readonly options: SchemaRegistryServerOptions) {
-    const { platform, engine, defaultLevel, isStrict = false, clusterId } = options;
+    const { platform, defaultLevel, isStrict = false, clusterId } = options;
     const store = new RegistryStore(options);
-    this.#context = { platform, engine, defaultLevel, isStrict, store, storedKeys: new WeakMap() };
+    this.#context = { platform, defaultLevel, isStrict, store, storedKeys: new WeakMap() };
     this.#recordNames = new RecordNameIndex(platform);
     this.operations = {
       listSubjects: this.#operation('ListSubjects', listSubjects),
@@ -149,6 +149,7 @@ export class SchemaRegistryServer {
             trace,
             api,
             access: access.value,
+            engine: this.options.engineOf(principal),
             deadlineMs,
           })
         : registryFailure('UNAVAILABLE', access.error.message);

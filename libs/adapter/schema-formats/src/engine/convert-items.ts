@@ -1,8 +1,8 @@
 import { failure, success, type ResolvedSchema, type Result } from '@milena/model';
 import type { PayloadOptions } from '@milena/platform';
-import { sizeOf, type Converted, type Item } from '../worker/worker-protocol';
-import type { RequestQueue } from './request-queue';
+import { sizeOf, type Converted, type Item, type WorkerRequest } from '../worker/worker-protocol';
 import type { SchemaLimits } from './schema-limits';
+import type { Outcome } from './schema-thread';
 
 /** The items that a slice did not reach are sent again, so a request is much smaller than a large call. */
 const REQUEST_ITEMS_MAX = 1_000;
@@ -29,7 +29,7 @@ function nextItems(items: readonly Item[], results: readonly (Converted | undefi
  * thread fails alone. When the call has used up its CPU time or its output size, the remaining items fail.
  */
 export async function convertItems(
-  queue: RequestQueue,
+  send: (request: WorkerRequest) => Promise<Outcome>,
   { cpuMsMax, payloadBytesMax, outputBytesMax, decodeTurnCpuMs }: SchemaLimits,
   { schema, items, options }: { schema: ResolvedSchema; items: readonly Item[]; options: PayloadOptions },
 ): Promise<Result<readonly Converted[]>> {
@@ -42,7 +42,7 @@ export async function convertItems(
   const isTurnOver = (): boolean => outputBytes >= outputBytesMax || cpuMs >= turnCpuMs;
   do {
     const next = nextItems(items, results);
-    const outcome = await queue.run({ method: 'convert', schema, items: next.map(([, item]) => item), options });
+    const outcome = await send({ method: 'convert', schema, items: next.map(([, item]) => item), options });
     if (outcome.kind === 'stopped') {
       const culprit = next[outcome.step];
       const { code, message } = outcome.error;

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { failure, success, type ResolvedSchema, type Result } from '@milena/model';
-import type { PayloadOptions, SchemaEngine } from '@milena/platform';
+import { SharedLimit, type PayloadOptions, type SchemaEngine, type SharedSchemaEngine } from '@milena/platform';
 import { sizeOf, type Item, type WorkerRequest } from '../worker/worker-protocol';
 import { convertItems } from './convert-items';
 import { RequestQueue } from './request-queue';
@@ -11,16 +11,33 @@ export interface SchemaEngineOptions extends Partial<SchemaLimits> {
   readonly workerFile?: string;
 }
 
+/** What the principals of an engine share. */
+interface EngineParts {
+  readonly limits: SchemaLimits;
+  readonly queue: RequestQueue;
+  readonly queued: { readonly calls: SharedLimit; readonly bytes: SharedLimit };
+}
+
 /**
- * Creates a `SchemaEngine` that runs the parsers in a worker thread (decision 85). The thread starts at the first call,
+ * Creates an engine that runs the parsers in a worker thread (decision 85). The thread starts at the first call,
  * stops when it is idle, and keeps the process alive only during a call, so the engine needs no closing.
  */
-export function createSchemaEngine(options: SchemaEngineOptions = {}): SchemaEngine {
+export function createSharedSchemaEngine(options: SchemaEngineOptions): SharedSchemaEngine {
   // A file of this name lies beside this source file, and beside every bundle that contains it.
   const { workerFile = join(__dirname, 'schema-worker.js'), ...overrides } = options;
   const limits = { ...DEFAULT_LIMITS, ...overrides };
   const queue = new RequestQueue(workerFile, limits);
-  const queued = { calls: 0, bytes: 0 };
+  const queued = { calls: new SharedLimit(limits.queuedCallsMax), bytes: new SharedLimit(limits.queuedBytesMax) };
+  return (principal) => engineOf(principal, { limits, queue, queued });
+}
+
+/** Creates an engine for a process with one user, such as the CLI. */
+export function createSchemaEngine(options: SchemaEngineOptions = {}): SchemaEngine {
+  return createSharedSchemaEngine(options)('');
+}
+
+function engineOf(principal: string, { limits, queue, queued }: EngineParts): SchemaEngine {
+  const send = (request: WorkerRequest) => queue.run(principal, request);
 
   /** Runs a call if it is within the limits. The method of the call determines `T`. */
   async function admit<T>(
@@ -28,27 +45,27 @@ export function createSchemaEngine(options: SchemaEngineOptions = {}): SchemaEng
     items: readonly Item[],
     call: () => Promise<Result<unknown>>,
   ): Promise<Result<T>> {
-    const { schemaBytesMax, queuedCallsMax, queuedBytesMax } = limits;
+    const { schemaBytesMax } = limits;
     if (schemas.some((schema) => sizeOf(schema) > schemaBytesMax))
       return failure('POLICY_VIOLATION', `The schema and its references exceed the limit of ${schemaBytesMax} bytes.`);
     const bytes = sizeOf([schemas, items]);
-    if (queued.calls >= queuedCallsMax || (queued.calls > 0 && queued.bytes + bytes > queuedBytesMax))
+    if (!queued.calls.admits(principal, 1) || !queued.bytes.admits(principal, bytes))
       return failure('THROTTLING_QUOTA_EXCEEDED', 'Too many schemas and payloads wait to be parsed. Retry later.');
-    queued.calls += 1;
-    queued.bytes += bytes;
+    queued.calls.add(principal, 1);
+    queued.bytes.add(principal, bytes);
     const result = await call();
-    queued.calls -= 1;
-    queued.bytes -= bytes;
+    queued.calls.add(principal, -1);
+    queued.bytes.add(principal, -bytes);
     return result as Result<T>;
   }
 
   async function run(request: WorkerRequest): Promise<Result<unknown>> {
-    const outcome = await queue.run(request);
+    const outcome = await send(request);
     return outcome.kind === 'responded' ? outcome.response : { ok: false, error: outcome.error };
   }
 
   const convert = <T>(schema: ResolvedSchema, items: readonly Item[], layout: PayloadOptions): Promise<Result<T>> =>
-    admit([schema], items, () => convertItems(queue, limits, { schema, items, options: layout }));
+    admit([schema], items, () => convertItems(send, limits, { schema, items, options: layout }));
 
   return {
     parse: (schema) => admit([schema], [], () => run({ method: 'parse', schema })),

@@ -14,7 +14,7 @@ export interface SchemaLimits {
   readonly outputBytesMax: number;
   /** CPU time after which a call of `decode` leaves its remaining payloads to another call. */
   readonly decodeTurnCpuMs: number;
-  /** Number of calls that wait for the worker thread. */
+  /** Number of calls that wait for the worker thread. One principal gets half of it, and of `queuedBytesMax`. */
   readonly queuedCallsMax: number;
   /** Size of the schemas and payloads of the calls that wait. A single call may exceed it. */
   readonly queuedBytesMax: number;

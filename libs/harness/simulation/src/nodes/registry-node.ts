@@ -52,9 +52,10 @@ export class RegistryNode {
     });
     const topic = { topic: SCHEMAS_TOPIC, replicationFactor: undefined, registeredBrokers: () => bootstrap.length };
     const { logger, meter } = platform;
+    const engine = createFakeSchemaEngine(platform);
     this.#server = new SchemaRegistryServer({
       platform,
-      engine: createFakeSchemaEngine(platform),
+      engineOf: () => engine,
       openLog: (consumer) => new TopicSchemaLog({ client, logger, meter, ...topic, timeoutMs: 5_000 }, consumer),
       defaultLevel: 'BACKWARD',
       access: () => success(new Access()),

@@ -22,8 +22,11 @@ const SLICE_MS = 5;
 const TURN_MS = 500;
 /** A scan ends when the records that wait for their schemas have this size. */
 const WAITING_BYTES_MAX = 2 * 1024 * 1024;
-/** How many scans may hold decoded records at a time. A few bytes can decode to megabytes. */
+/** How many scans may hold decoded records at a time. A few bytes can decode to megabytes. One principal gets half. */
 const DECODING_SCANS_MAX = 8;
+
+/** The decoder of one call, and the principal that has made the call. */
+export type CallerDecoder = RecordDecoder & { readonly principal: string };
 
 /** Receives the records of a scan, in offset order, until it is full. */
 export interface RecordSink {
@@ -36,7 +39,7 @@ export interface Scan extends TopicPartition {
   readonly from: number;
   readonly upTo: number;
   readonly page: RecordSink;
-  readonly decoder: RecordDecoder;
+  readonly decoder: CallerDecoder;
   /** Monotonic time at which the scan stops. It still scans one record, so that it always makes progress. */
   readonly deadlineMs?: number;
 }
@@ -48,7 +51,10 @@ export interface Scan extends TopicPartition {
  */
 export class BatchScanner {
   readonly #turns = new SerialQueue();
-  readonly #decodings = Array.from({ length: DECODING_SCANS_MAX }, () => ({ queue: new SerialQueue(), length: 0 }));
+  readonly #decodings = Array.from({ length: DECODING_SCANS_MAX }, () => ({
+    queue: new SerialQueue(),
+    scans: new Set<Scan>(),
+  }));
   #sliceEndMs = 0;
 
   constructor(private readonly platform: Pick<Platform, 'clock' | 'timers' | 'compressor'>) {}
@@ -72,15 +78,19 @@ export class BatchScanner {
 
   /** Decodes the first records when it is this scan's turn, passes them to the page, and returns how many. */
   async #decode(records: readonly LazyRecord[], scan: Scan): Promise<number> {
-    const shortest = this.#decodings.reduce((best, each) => (each.length < best.length ? each : best));
-    shortest.length += 1;
+    const own = this.#decodings.filter(({ scans }) =>
+      [...scans].some(({ decoder }) => decoder.principal === scan.decoder.principal),
+    );
+    const usable = own.length < DECODING_SCANS_MAX / 2 ? this.#decodings : own;
+    const shortest = usable.reduce((best, each) => (each.scans.size < best.scans.size ? each : best));
+    shortest.scans.add(scan);
     try {
       return await shortest.queue.run(async () => {
         const decoded = await scan.decoder.decode(scan.topic, records);
         return this.#turns.run(() => this.#scanDecoded(records, decoded, scan));
       });
     } finally {
-      shortest.length -= 1;
+      shortest.scans.delete(scan);
     }
   }
 

@@ -1,5 +1,5 @@
 import { failure } from '@milena/model';
-import type { Clock, SchemaEngine } from '@milena/platform';
+import type { Clock, SchemaEngine, SharedSchemaEngine } from '@milena/platform';
 
 /** After this many stops of the decoder's thread, each within PAUSE_MS of the one before, a principal is paused. */
 const STOPS_MAX = 3;
@@ -18,7 +18,7 @@ export class DecodingPauses {
   readonly #stops = new Map<string, { readonly count: number; readonly untilMs: number }>();
 
   constructor(
-    private readonly engine: Pick<SchemaEngine, 'decode'>,
+    private readonly sharedEngine: SharedSchemaEngine,
     private readonly clock: Pick<Clock, 'monotonicMs'>,
   ) {}
 
@@ -27,7 +27,7 @@ export class DecodingPauses {
     return {
       decode: async (...request) => {
         if (this.#count(principal) >= STOPS_MAX) return PAUSED;
-        const call = await this.engine.decode(...request);
+        const call = await this.sharedEngine(principal).decode(...request);
         const results = call.ok ? call.value : [call];
         if (results.some((each) => !each.ok && each.error.code === 'REQUEST_TIMED_OUT'))
           this.#stops.set(principal, {

@@ -2,8 +2,7 @@ import { partitionName } from '@milena/admin-api';
 import type { Plain } from '@milena/cluster-protocol';
 import { failure, NO_NODE, success, type Failure, type Result } from '@milena/model';
 import type { LogRange } from '@milena/proto/broker/broker_records';
-import type { RecordDecoder } from '@milena/record-serde';
-import type { BatchScanner, Scan } from './batch-scanner';
+import type { BatchScanner, CallerDecoder, Scan } from './batch-scanner';
 import { nextBatches } from './read-options';
 import { isUnavailable, logRanges, type LeaderRequest, type PartitionResult, type TopicLeaders } from './topic-leaders';
 
@@ -15,7 +14,7 @@ export class PartitionReader {
   constructor(
     private readonly leaders: TopicLeaders,
     private readonly scanner: BatchScanner,
-    private readonly decoder: RecordDecoder,
+    private readonly decoder: CallerDecoder,
     private readonly readCommitted: boolean,
   ) {}
 

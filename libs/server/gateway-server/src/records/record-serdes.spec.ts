@@ -82,21 +82,23 @@ describe('reading records with schemas', () => {
     expect(lookups).toBe(1);
   });
 
-  it('decodes for eight callers at a time, and for the others in their turn', async () => {
+  it('decodes for eight calls at a time, four of one principal, and for the others in their turn', async () => {
     const lookups: (() => void)[] = [];
     const { fixture, logs } = await cluster(
       [1],
       (locator) => new Promise((resolve) => lookups.push(() => resolve(registry(locator)))),
     );
     logs[0].append(batchOf([framed(1, 'a')]));
-    const tails = Array.from({ length: 10 }, () => fixture.stream('RecordService/TailRecords', FROM_START));
-    for (const count of [8, 2]) {
+    const tails = [...Array<string>(9).fill('User:mallory'), ...['a', 'b', 'c', 'd'].map((name) => `User:${name}`)].map(
+      (principal) => fixture.stream('RecordService/TailRecords', FROM_START, principal),
+    );
+    for (const count of [8, 4, 1]) {
       await fixture.time.advance(100);
       expect(lookups).toHaveLength(count);
       for (const respond of lookups.splice(0)) respond();
     }
     await fixture.time.advance(100);
-    expect(tails.flatMap(({ messages }) => textsOf(...messages))).toEqual(Array(10).fill('{"name":"a"}'));
+    expect(tails.flatMap(({ messages }) => textsOf(...messages))).toEqual(Array(13).fill('{"name":"a"}'));
   });
 
   it('pauses decoding for a principal whose records have stopped the decoder three times, also in a new call', async () => {

@@ -13,6 +13,7 @@ import {
 } from '@milena/record-serde';
 import { createGrpcSchemaSource } from '@milena/record-serde/grpc';
 import type { GatewayContext } from '../gateway-context';
+import type { CallerDecoder } from './batch-scanner';
 import { DecodingPauses } from './decoding-pauses';
 
 /** Timeout of the lookup of a schema for records. It leaves time to fill a page with undecoded records. */
@@ -41,25 +42,24 @@ export class RecordSerdes {
   #pausedUntilMs = -Infinity;
 
   constructor(private readonly context: GatewayContext) {
-    this.#pauses = new DecodingPauses(context.schemaEngine, context.platform.clock);
+    this.#pauses = new DecodingPauses(context.schemaEngineOf, context.platform.clock);
   }
 
   /** Creates the decoder for one call. Fails with INVALID_REQUEST if a serde is invalid. */
-  async decoder(request: SerdeFields, caller: AdminCaller): Promise<Result<RecordDecoder>> {
+  async decoder(request: SerdeFields, caller: AdminCaller): Promise<Result<CallerDecoder>> {
     const formats: Record<RecordPart, DataFormat> = { key: 'auto', value: 'auto' };
     for (const part of ['key', 'value'] as const) {
       const serde = request[`${part}Serde`];
       if (serde === undefined) continue;
       if (serde.subject !== '' || serde.version !== undefined)
         return invalidField(`${part}_serde`, 'subject and version are only for producing; a record names its schema');
-      const format = await this.#formatOf(serde, part, { hasSubject: false });
+      const format = await this.#formatOf(serde, part, caller, { hasSubject: false });
       if (!format.ok) return format;
       formats[part] = format.value;
     }
     const ofCaller = { engine: this.#pauses.engineOf(caller.principal), source: this.#source(caller) };
-    return success(
-      new RecordDecoder({ ...formats, ...ofCaller, cache: this.#cache, clock: this.context.platform.clock }),
-    );
+    const options = { ...formats, ...ofCaller, cache: this.#cache, clock: this.context.platform.clock };
+    return success(Object.assign(new RecordDecoder(options), { principal: caller.principal }));
   }
 
   /** Encodes the keys or values of a request, and returns them by the index of their record. Fails at the first misfit. */
@@ -74,7 +74,9 @@ export class RecordSerdes {
       else if (data.value !== undefined)
         return invalidField(`records[${index}].${part}_bytes`, `${part}_serde encodes only the text in ${part}`);
     }
-    const results = await encodeData(this.context.schemaEngine, encoding.value, [...texts.values()]);
+    const results = await encodeData(this.context.schemaEngineOf(caller.principal), encoding.value, [
+      ...texts.values(),
+    ]);
     if (!results.ok) return results;
     const indexes = [...texts.keys()];
     for (const [position, result] of results.value.entries()) {
@@ -93,7 +95,7 @@ export class RecordSerdes {
     const serde = request[`${part}Serde`];
     if (serde === undefined) return success(undefined);
     const hasSubject = serde.subject !== '' || serde.format === SerdeFormat.REGISTRY;
-    const format = await this.#formatOf(serde, part, { hasSubject });
+    const format = await this.#formatOf(serde, part, caller, { hasSubject });
     if (!format.ok) return format;
     if (hasSubject) {
       const subject = serde.subject === '' ? `${resourceId(request.parent)}-${part}` : resourceId(serde.subject);
@@ -108,6 +110,7 @@ export class RecordSerdes {
   async #formatOf(
     serde: Serde,
     part: RecordPart,
+    caller: AdminCaller,
     { hasSubject }: { hasSubject: boolean },
   ): Promise<Result<DataFormat>> {
     const { format, subject, schemaFiles, messageName } = serde;
@@ -118,7 +121,7 @@ export class RecordSerdes {
       if (messageName === '' || hasSubject) return success(FORMATS[format]);
       return invalidField(`${part}_serde.message_name`, 'needs a schema');
     }
-    const parsed = schema.ok ? await this.context.schemaEngine.parse(schema.value) : schema;
+    const parsed = schema.ok ? await this.context.schemaEngineOf(caller.principal).parse(schema.value) : schema;
     if (!parsed.ok) return invalidField(`${part}_serde.schema_files`, parsed.error.message, parsed.error.code);
     return schema.ok ? success({ schema: schema.value, messageName: messageName || undefined }) : schema;
   }

@@ -1,9 +1,8 @@
 import { invalidField, type AdminRequest, type AdminStream, type AdminStreamCall } from '@milena/admin-api';
 import { success, type Failure, type Result } from '@milena/model';
 import type { RecordService } from '@milena/proto/admin/record';
-import type { RecordDecoder } from '@milena/record-serde';
 import type { GatewayContext } from '../gateway-context';
-import type { BatchScanner } from './batch-scanner';
+import type { BatchScanner, CallerDecoder } from './batch-scanner';
 import { nextBatches, readOptions, startOffset, type ReadOptions, type StartPosition } from './read-options';
 import { recordFilter } from './record-filter';
 import { RecordPage } from './record-page';
@@ -77,7 +76,7 @@ function requestedStarts(
 interface TailOptions extends ReadOptions {
   readonly leaders: TopicLeaders;
   readonly scanner: BatchScanner;
-  readonly decoder: RecordDecoder;
+  readonly decoder: CallerDecoder;
   /** Whether partitions that are added to the topic are read too. */
   readonly followsNew: boolean;
 }

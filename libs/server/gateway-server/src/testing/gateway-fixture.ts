@@ -72,7 +72,7 @@ export class GatewayFixture {
       grpcListener: { port: 9644, hasTls: false },
       admitChange,
       validate,
-      schemaEngine: fakeSchemaEngine,
+      schemaEngineOf: () => fakeSchemaEngine,
       externalRegistry,
       newScramCredential: (of, password) => {
         const key = Buffer.from(`key of ${password}`);
@@ -149,11 +149,11 @@ export class GatewayFixture {
   }
 
   /** Opens the stream `Service/Method`. It runs while the spec advances `time`. */
-  stream(path: string, request: Json = {}): RecordedStream {
+  stream(path: string, request: Json = {}, principal = 'User:ANONYMOUS'): RecordedStream {
     const found = this.gateway.streams.find(({ method }) => `${method.parent.name}/${method.name}` === path);
     if (found === undefined) throw new Error(`no streaming method ${path}`);
     if (this.isControllerUp && !this.#hasController) this.server('controller', 9093);
-    return new RecordedStream(found, request);
+    return new RecordedStream(found, request, principal);
   }
 
   #unary(method: string, bytes: Uint8Array, trace: TraceContext | undefined): Promise<UnaryOutcome> {

@@ -66,13 +66,13 @@ export const getImports: Handler<'getImports'> = ({ store }, { schema }, call) =
     resolveImports(state, schema.references, (subject) => denial(call, 'READ', subject)),
   );
 
-export const serializeSchema: Handler<'serializeSchema'> = async ({ store, engine }, { schema }, call) => {
+export const serializeSchema: Handler<'serializeSchema'> = async ({ store }, { schema }, call) => {
   const { type, text, references } = schema;
   if (type !== 'PROTOBUF') return registrySuccess(text);
   // The descriptor does not contain the imports, so they need no ACL.
   const imports = await store.readCached(call, (state) => resolveImports(state, references, () => undefined));
   if (!imports.ok) return imports;
-  const serialized = await engine.serialize({ type, text, imports: imports.value });
+  const serialized = await call.engine.serialize({ type, text, imports: imports.value });
   return serialized.ok ? serialized : engineFailure(serialized.error, `Cannot serialize schema ${schema.id}`);
 };
 

@@ -1,4 +1,4 @@
-import type { Platform, TraceContext } from '@milena/platform';
+import type { Platform, SchemaEngine, TraceContext } from '@milena/platform';
 import { registryFailure, type RegistryResult } from '@milena/schemas';
 import type { Access, Operation } from '@milena/security';
 import type { RegistryCaller } from './registry-operations';
@@ -11,6 +11,8 @@ export interface RegistryCall extends RegistryCaller {
   /** The operation's name in the audit log, e.g. `RegisterSchema`. */
   readonly api: string;
   readonly access: Access;
+  /** The schema engine, as the caller's principal. */
+  readonly engine: SchemaEngine;
   /** The time on the monotonic clock after which the call starts no further work. */
   readonly deadlineMs: number;
 }

@@ -1,5 +1,4 @@
 import type { SchemaKeys } from '@milena/model';
-import type { SchemaEngine } from '@milena/platform';
 import type { CompatibilityLevel, RegistryResult, StoredSchema } from '@milena/schemas';
 import type { RegistryCall, RegistryPlatform } from './registry-call';
 import type { RegistryOperations } from './registry-operations';
@@ -8,7 +7,6 @@ import type { RegistryStore } from './registry-store';
 /** What the operations of one registry share. */
 export interface RegistryContext {
   readonly platform: RegistryPlatform;
-  readonly engine: SchemaEngine;
   readonly store: RegistryStore;
   readonly defaultLevel: CompatibilityLevel;
   /** `schema.registry.compatibility.strict`. */

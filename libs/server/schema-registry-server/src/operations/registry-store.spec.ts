@@ -82,13 +82,22 @@ describe('changes', () => {
     expect(await first.call(REGISTER, { x: 0 })).toMatch(/^500 .*50002.*the cause/);
   });
 
-  it('are rejected while too many are in progress, but a known schema is not', async () => {
+  it('are rejected while too many are in progress, but neither a known schema nor the change of another user is', async () => {
     const { fixture, first } = setUp();
     await first.call(REGISTER, { x: 0 });
     for (let count = 0; count < 1024; count++) void first.send(REGISTER, { slow: 1000 });
     await fixture.time.advance(10);
     expect(await first.call(REGISTER, { y: 0 })).toMatch(/^429/);
     expect(await first.call(REGISTER, { x: 0 })).toBe('200 {"id":1}');
+    const request = { method: 'POST', url: '/subjects/b/versions', headers: {}, body: '{"schema":"{}"}' };
+    const response = first.server.handleRest(request, { principal: 'User:bob', remoteAddress: '10.0.0.2:1' });
+    expect(await fixture.time.resolve(response)).toMatchObject({ status: 200 });
+  });
+
+  it('use the engine as their principal', async () => {
+    const fixture = new RegistryFixture();
+    await fixture.start().call(REGISTER, { x: 0 });
+    expect([...fixture.enginePrincipals]).toEqual(['User:alice']);
   });
 
   it('are audited if they have an effect, and rejected if the audit budget is used up', async () => {

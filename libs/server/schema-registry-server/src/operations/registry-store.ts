@@ -1,9 +1,8 @@
 import { errorInfo, type KeyedBytes } from '@milena/model';
-import { RateLimitedWarning, sleep } from '@milena/platform';
+import { KeyedMutex, RateLimitedWarning, SharedLimit, sleep } from '@milena/platform';
 import { registryFailure, registrySuccess, SchemaState, type Decision, type RegistryResult } from '@milena/schemas';
 import type { AdmitChange, Audit } from '@milena/security';
 import type { SchemaLog, SchemaLogConsumer, SchemaLogRecord } from '../log/schema-log';
-import { KeyedMutex } from './keyed-mutex';
 import { inSpan, type RegistryCall, type RegistryPlatform } from './registry-call';
 import { SkippedRecords } from './skipped-records';
 
@@ -61,7 +60,7 @@ export class RegistryStore {
   readonly #appends = new KeyedMutex<'log'>();
   readonly #sent = new Set<SentBatch<unknown>>();
   readonly #skipped: RateLimitedWarning;
-  #changes = 0;
+  readonly #changes = new SharedLimit(CHANGES_MAX);
 
   constructor(private readonly options: RegistryStoreOptions) {
     const { logger, clock } = options.platform;
@@ -103,13 +102,13 @@ export class RegistryStore {
     });
     if (!first.ok) return first;
     if (first.value?.records.length === 0) return registrySuccess(first.value.result);
-    if (this.#changes >= CHANGES_MAX)
-      return registryFailure('TOO_MANY_REQUESTS', `${CHANGES_MAX} changes are in progress; retry later`);
-    this.#changes += 1;
+    if (!this.#changes.admits(call.principal, 1))
+      return registryFailure('TOO_MANY_REQUESTS', 'Too many changes are in progress; retry later');
+    this.#changes.add(call.principal, 1);
     try {
       return await this.#subjects.run(change.subject, () => this.#change(call, change));
     } finally {
-      this.#changes -= 1;
+      this.#changes.add(call.principal, -1);
     }
   }
 

@@ -170,7 +170,7 @@ export class SchemaCandidate {
       findings.forms = forms.ok ? forms : engineFailure(forms.error);
       // A migration must not fail at a schema that is usable but not accepted as new, such as one with a wrong default.
       const isLenient = isImport && !forms.ok && forms.error.code === 'INVALID_REQUEST';
-      if (isLenient && (await this.context.engine.compare({ reader: resolved, writer: resolved })).ok)
+      if (isLenient && (await this.call.engine.compare({ reader: resolved, writer: resolved })).ok)
         findings.forms = registrySuccess(verbatimForms(resolved.text));
       return undefined;
     };
@@ -178,8 +178,7 @@ export class SchemaCandidate {
   }
 
   #parse(schema: ResolvedSchema) {
-    const { platform, engine } = this.context;
-    return inSpan(platform, this.call, 'parse schema', () => engine.parse(schema));
+    return inSpan(this.context.platform, this.call, 'parse schema', () => this.call.engine.parse(schema));
   }
 
   /** Stored schemas are parsed here, on demand, because another registry may have stored them in another layout. */
@@ -216,8 +215,8 @@ export class SchemaCandidate {
     const old = { type, text, imports: imports.value };
     const isBackward = direction === 'backward';
     const pair = isBackward ? { reader: resolved, writer: old } : { reader: old, writer: resolved };
-    const { platform, engine } = this.context;
-    const compared = await inSpan(platform, this.call, 'compare schemas', () => engine.compare(pair));
+    const { platform } = this.context;
+    const compared = await inSpan(platform, this.call, 'compare schemas', () => this.call.engine.compare(pair));
     if (!compared.ok) return engineFailure(compared.error, `Cannot compare the schema with ${version}`);
     const roles = isBackward
       ? `reader: the new schema, writer: ${version}`

@@ -23,6 +23,7 @@ export class RegistryFixture {
   readonly records: SchemaLogRecord[] = [];
   readonly faults: Fault[] = [];
   readonly audited: AuditEvent[] = [];
+  readonly enginePrincipals = new Set<string>();
   engineCalls = 0;
   isBrokerDown = false;
   /** Whether the responses of `send` keep the field `guid`, which is noise in most specs. */
@@ -34,7 +35,7 @@ export class RegistryFixture {
     const server = new SchemaRegistryServer({
       platform: { clock, timers, logger: this.logger, tracer: this.tracer, meter: noMeter },
       openLog: (consumer) => this.#log(consumer),
-      engine: this.#engine(),
+      engineOf: (principal) => this.#engine(principal),
       defaultLevel: 'BACKWARD',
       access: () => success(new Access()),
       audit: (event) => void this.audited.push(event),
@@ -83,8 +84,9 @@ export class RegistryFixture {
     };
   }
 
-  #engine(): SchemaEngine {
+  #engine(principal: string): SchemaEngine {
     const load = async ({ text }: ResolvedSchema): Promise<JsonObject | undefined> => {
+      this.enginePrincipals.add(principal);
       const fields = parseJson(text);
       if (!isJsonObject(fields)) return undefined;
       await sleep(this.time.timers, Number(fields['slow'] ?? 0));
