@@ -17,7 +17,7 @@ function requiredTexts(role: ProcessRole): (readonly [path: string, text: string
     [`apps/${app}/src/main.ts`, `role: '${role}'`],
     ['apps/milena/package.json', new RegExp(`"implicitDependencies": \\[[^\\]]*"${app}"`)],
     ['apps/milena/src/dev/dev-definition.ts', `--${devKind(role).group} <n>`],
-    ['apps/console/src/pages/overview/services.tsx', `['${role}', `],
+    ['apps/console/src/cluster/node-label.ts', `['${role}', `],
     ['docs/reference/configuration.md', new RegExp(`\\| \`process\\.roles\`.*roles of this process:.*\\b${role}\\b`)],
     ['docs/reference/configuration.md', `\n| \`${listenersKey}\``],
     ['docs/get-started/install.md', app],

@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { useMay } from '../caller/caller';
+import { NodeNames } from './node-names';
 
 /** The name of a topic, as a link to its page. */
 export function TopicLink({ topic }: { readonly topic: string }): ReactNode {
@@ -43,8 +44,8 @@ export function SubjectLink({
 export function ResourceLink({ name }: { readonly name: string }): ReactNode {
   const [collection, id = '', , partition] = name.split('/');
   if (collection === 'brokers') return <Link href={`/brokers/${encodeURIComponent(id)}`}>Broker {id}</Link>;
-  // The name of a node does not tell its role, and a gateway or a schema registry has no page.
-  if (collection === 'nodes') return <span>Node {id}</span>;
+  // A gateway or a schema registry has no page.
+  if (collection === 'nodes') return <NodeNames names={[name]} />;
   if (collection === 'mirrorLinks') return <Link href={`/mirrors/${encodeURIComponent(id)}`}>Link {id}</Link>;
   if (collection !== 'topics') return name;
   return <Link href={`/topics/${encodeURIComponent(id)}`}>{partition === undefined ? id : `${id}-${partition}`}</Link>;

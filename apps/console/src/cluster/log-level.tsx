@@ -3,12 +3,13 @@ import { useState, type ReactNode } from 'react';
 import { useMay } from '../caller/caller';
 import { ActionButton, ActionForm } from '../ui/action';
 import { Select } from '../ui/fields';
+import { nodeLabel } from './node-label';
 
 const LEVELS = { debug: 'debug', info: 'info', warn: 'warn', error: 'error' };
 
 /** The log level of a running node, with a button to change it. */
 export function LogLevel({ node }: { readonly node: Node }): ReactNode {
-  const title = `Change the log level of node ${node.nodeId}`;
+  const title = `Change the log level of ${nodeLabel(node)}`;
   const isAllowed = useMay()('ALTER_CONFIGS', 'CLUSTER');
   return (
     <>

@@ -1,4 +1,5 @@
 import type { ReactNode } from 'react';
+import { NodeNames } from '../cluster/node-names';
 import { describeError, isGatewayUnreachable } from '../api/describe-error';
 
 /** The meaning of a colour. Text always carries the same meaning. */
@@ -39,7 +40,9 @@ export function ErrorNotice({ error }: { readonly error: unknown }): ReactNode {
 export function UnreachableNotice({ names }: { readonly names: readonly string[] }): ReactNode {
   return (
     names.length > 0 && (
-      <Notice tone="warning">These nodes did not respond, so their data is missing: {names.join(', ')}.</Notice>
+      <Notice tone="warning">
+        These nodes did not respond, so their data is missing: <NodeNames names={names} />.
+      </Notice>
     )
   );
 }

@@ -3,6 +3,7 @@ import { ClusterService } from '@milena/proto/admin/cluster';
 import type { PartitionsAtRisk, RestartCheck as Check } from '@milena/proto/admin/restart_check';
 import type { ReactNode } from 'react';
 import { ResourceLink } from '../../cluster/links';
+import { NodeNames } from '../../cluster/node-names';
 import { formatCount } from '../../format/numbers';
 import { Facts } from '../../ui/facts';
 import { Grpcurl } from '../../ui/grpcurl';
@@ -29,7 +30,10 @@ export function RestartCheck({ selection }: { readonly selection: BrokerSelectio
               <>
                 <Verdict title={selection.title} check={restartCheck} />
                 {restartCheck.nodeIds.length > 1 && (
-                  <p className="muted">The check assumes that nodes {restartCheck.nodeIds.join(', ')} stop together.</p>
+                  <p className="muted">
+                    The check assumes that these nodes stop together:{' '}
+                    <NodeNames names={restartCheck.nodeIds.map((id) => `nodes/${id}`)} />.
+                  </p>
                 )}
               </>
             )

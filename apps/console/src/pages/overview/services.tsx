@@ -4,23 +4,17 @@ import type { ReactNode } from 'react';
 import { usePagedList } from '../../api/use-paged-list';
 import { BrokerLink } from '../../cluster/links';
 import { LogLevel } from '../../cluster/log-level';
+import { ROLE_LABELS } from '../../cluster/node-label';
 import { formatDuration, formatTime } from '../../format/time';
 import { DataTable, type Column } from '../../ui/data-table';
 import { Badge } from '../../ui/notices';
 import { Card } from '../../ui/page';
 import { QueryView } from '../../ui/query-view';
 
-const ROLES = new Map([
-  ['broker', 'Broker'],
-  ['controller', 'Controller'],
-  ['gateway', 'Admin gateway'],
-  ['zookeeper', 'ZooKeeper shim'],
-  ['registry', 'Schema registry'],
-]);
-
 /** `node` is missing if the process did not respond. */
 interface Service {
   readonly id: number;
+  readonly roles: readonly string[];
   readonly node?: Node;
   /** When the gateway listed the process. The uptime must not grow while the list is stale. */
   readonly listedMs?: number;
@@ -30,8 +24,12 @@ const COLUMNS: readonly Column<Service>[] = [
   { title: 'Node', cell: ({ id, node }) => (node?.roles.includes('broker') ? <BrokerLink id={id} /> : id) },
   {
     title: 'Role',
-    cell: ({ node }) =>
-      node?.roles.map((role) => ROLES.get(role) ?? role).join(', ') ?? <Badge tone="danger">Not responding</Badge>,
+    cell: ({ roles, node }) => (
+      <>
+        {roles.map((role) => ROLE_LABELS.get(role) ?? role).join(', ')}{' '}
+        {node === undefined && <Badge tone="danger">Not responding</Badge>}
+      </>
+    ),
   },
   {
     title: 'Host',
@@ -61,13 +59,21 @@ export function Services(): ReactNode {
   return (
     <Card title="Services">
       <QueryView query={query}>
-        {({ nodes, unreachable }) => (
+        {({ nodes, unreachableNodes }) => (
           <DataTable<Service>
             label="Services"
             columns={COLUMNS}
             rows={[
-              ...(paging.previous === undefined ? unreachable : []).map((name) => ({ id: Number(name.split('/')[1]) })),
-              ...nodes.map((node) => ({ id: node.nodeId ?? 0, node, listedMs: query.dataUpdatedAt })),
+              ...(paging.previous === undefined ? unreachableNodes : []).map(({ nodeId = 0, roles }) => ({
+                id: nodeId,
+                roles,
+              })),
+              ...nodes.map((node) => ({
+                id: node.nodeId ?? 0,
+                roles: node.roles,
+                node,
+                listedMs: query.dataUpdatedAt,
+              })),
             ]}
             rowKey={({ id }) => id}
             empty="No process responded."

@@ -1,9 +1,9 @@
 import { Code } from '@connectrpc/connect';
 import { useQuery } from '@connectrpc/connect-query';
-import { NodeService, type Node } from '@milena/proto/admin/node';
 import { QuorumService, type Quorum } from '@milena/proto/admin/quorum';
 import type { ReactNode } from 'react';
 import { isGatewayUnreachable } from '../../api/describe-error';
+import { useNodeLabels } from '../../cluster/node-names';
 import { useRespondingControllers } from '../../cluster/use-responding-controllers';
 import { UNKNOWN } from '../../format/numbers';
 import { Stats } from '../../ui/facts';
@@ -16,34 +16,22 @@ import { quorumMargin, replicaStatus, type ReplicaStatus } from './replica-statu
 const REFRESH_MS = 1_000;
 /** How long the page expects an election to end, before it reports that the quorum has no majority. */
 const ELECTION_MS = 6_000;
-const ROLE_NAMES = Object.entries({
-  broker: 'Broker',
-  controller: 'Controller',
-  gateway: 'Gateway',
-  zookeeper: 'Shim',
-});
 
 /** The key figures and the diagram of the controller quorum. */
 export function QuorumState(): ReactNode {
   const query = useQuery(QuorumService.method.getQuorum, {}, { refetchInterval: REFRESH_MS });
-  const nodes = useQuery(NodeService.method.listNodes, { pageSize: 1_000 }).data?.nodes;
   const error = useLastError(query);
   // Only the gateway can report that no leader responds. A call that is slow or lost says nothing about the quorum.
   const isLeaderless =
     (error?.code === Code.Unavailable || error?.code === Code.DeadlineExceeded) && !isGatewayUnreachable(error);
   if (isLeaderless) return <WithoutLeader last={query.data?.quorum} />;
-  return (
-    <QueryView query={query}>{({ quorum }) => quorum && <WithLeader quorum={quorum} nodes={nodes ?? []} />}</QueryView>
-  );
+  return <QueryView query={query}>{({ quorum }) => quorum && <WithLeader quorum={quorum} />}</QueryView>;
 }
 
-function WithLeader({ quorum, nodes }: { readonly quorum: Quorum; readonly nodes: readonly Node[] }): ReactNode {
+function WithLeader({ quorum }: { readonly quorum: Quorum }): ReactNode {
   const voters = quorum.voters.map((replica) => replicaStatus(replica, quorum));
   const { healthy, spare } = quorumMargin(voters);
-  const nameOf = (id: number): string => {
-    const roles = nodes.find(({ nodeId }) => nodeId === id)?.roles;
-    return `${ROLE_NAMES.find(([role]) => roles?.includes(role))?.[1] ?? 'Node'} ${id}`;
-  };
+  const nameOf = useNodeLabels();
   return (
     <>
       <Stats

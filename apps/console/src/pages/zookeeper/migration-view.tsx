@@ -6,6 +6,7 @@ import {
   type MigrationHoldup,
 } from '@milena/proto/admin/migration';
 import type { ReactNode } from 'react';
+import { NodeNames } from '../../cluster/node-names';
 import { plural } from '../../format/numbers';
 import { DataTable, type Column } from '../../ui/data-table';
 import { Facts } from '../../ui/facts';
@@ -25,7 +26,7 @@ const STEPS = [
 ] as const;
 
 const HOLDUP_COLUMNS: readonly Column<MigrationHoldup>[] = [
-  { title: 'Node', cell: ({ nodeId }) => nodeId },
+  { title: 'Node', cell: ({ nodeId }) => <NodeNames names={[`nodes/${nodeId}`]} /> },
   { title: 'Reason', kind: 'text', cell: ({ reason }) => reason },
 ];
 

@@ -50,6 +50,10 @@ it('lists registered and attached nodes, and names those that are down', async (
   expect(await fixture.call('NodeService/ListNodes')).toMatchObject({
     nodes: [{ name: 'nodes/1' }, { name: 'nodes/7' }, { name: 'nodes/101' }],
     unreachable: ['nodes/2', 'nodes/102'],
+    unreachableNodes: [
+      { nodeId: 2, roles: ['broker'] },
+      { nodeId: 102, roles: ['controller'] },
+    ],
   });
   expect((await fixture.call('NodeService/GetNode', { name: 'nodes/8' })).failure?.code).toBe('RESOURCE_NOT_FOUND');
 });

@@ -38,8 +38,13 @@ export function nodeService(context: GatewayContext): readonly AdminMethod[] {
       if (!metadata.ok) return metadata;
       const { nodes, unreachable } = await context.nodes.list(call);
       const { items, nextPageToken, totalSize } = query.value.page(nodes);
-      const names = unreachable.map(({ nodeId }) => nodeName(nodeId));
-      return success({ nodes: items.map(nodeMessage), nextPageToken, totalSize, unreachable: names });
+      const unreachableNodes = unreachable.map(({ nodeId, roles }) => ({
+        name: nodeName(nodeId),
+        nodeId,
+        roles: [...roles],
+      }));
+      const names = unreachableNodes.map(({ name }) => name);
+      return success({ nodes: items.map(nodeMessage), nextPageToken, totalSize, unreachable: names, unreachableNodes });
     },
     async getNode({ name }, call) {
       const id = nodeIdIn(name);

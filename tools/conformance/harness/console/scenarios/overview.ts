@@ -20,7 +20,7 @@ export async function run({ page, visit, check, openDialog, submitDialog, admin,
   await admin('TopicService/DeleteTopic', { name: 'topics/overview-busy' });
 
   const [controller] = cluster.ids('controller');
-  const dialog = await openDialog(`Change the log level of node ${controller}`);
+  const dialog = await openDialog(`Change the log level of Controller ${controller}`);
   await dialog.getByRole('combobox').selectOption('error');
   await submitDialog();
   const { node } = await admin('NodeService/GetNode', { name: `nodes/${controller}` });

@@ -20,6 +20,10 @@ export async function run({ page, visit, check, withFailedRequests, admin, clust
   const old = await quorum();
   await voter(old.leaderId, 'Leader').waitFor();
   await page.getByRole('list', { name: 'Observers' }).getByText('Broker 1').waitFor();
+  await page
+    .getByRole('list', { name: 'Observers' })
+    .getByText(/^Schema registry \d+$/)
+    .waitFor();
 
   await withFailedRequests(async () => {
     await cluster.kill9('controller', old.leaderId!);
