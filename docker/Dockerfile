@@ -13,6 +13,7 @@ FROM ${BUILDER} AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc tsconfig.base.json LICENSE ./
 COPY docker/systemd docker/systemd
+COPY docs docs
 COPY libs libs
 COPY apps apps
 COPY tools tools

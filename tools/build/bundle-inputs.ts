@@ -17,6 +17,12 @@ const COMMON = [
   '{package-lock.json,tsconfig.base.json,LICENSE}',
 ];
 
+/** The pages and images of the manual, which the console contains. The examples are projects with their own node_modules. */
+export function manualFiles() {
+  const paths = globSync(['docs/**/*.md', 'docs/images/*'], { cwd: root, exclude: ['docs/examples'] });
+  return paths.map((path) => path.replaceAll('\\', '/')).sort();
+}
+
 export interface BundleInputs {
   /** Hash of the common files and of the version of Node. */
   common: string;
@@ -32,7 +38,7 @@ export function currentInputs(): BundleInputs {
       .map((path) => [path.replaceAll('\\', '/'), hash('sha1', readFileSync(join(root, path)))] as const);
   return {
     common: hash('sha1', JSON.stringify([process.version, hashesOf(COMMON)])),
-    sources: Object.fromEntries(hashesOf(SOURCES)),
+    sources: Object.fromEntries(hashesOf([SOURCES, ...manualFiles()])),
   };
 }
 

@@ -1,14 +1,7 @@
 // The help links of the web console lead to pages and anchors that the site has.
 import { readFileSync } from 'node:fs';
-import {
-  HELP_BY_SECTION,
-  helpFor,
-  helpForFinding,
-  LOCAL_DOCS_URL,
-  urlOfPage,
-} from '../../apps/console/src/help/manual-pages.ts';
+import { HELP_BY_SECTION, helpFor, helpForFinding } from '../../apps/console/src/help/manual-pages.ts';
 import { anchorsOf } from '../tidy/links.ts';
-import { DEFAULT_PORT } from './serve-site.ts';
 
 const read = (path: string) => readFileSync(`${__dirname}/../../${path}`, 'utf8');
 
@@ -34,10 +27,4 @@ it('has help for every health finding that the admin API lists', () => {
   const codes = comment.match(/[A-Z]+_\w+/g) ?? [];
   expect(codes).toContain('DISK_FULL');
   expect([...codes].map(helpForFinding).filter(isMissing)).toEqual([]);
-});
-
-it('suggests the address at which `npm run docs` serves a page', () => {
-  expect(urlOfPage(LOCAL_DOCS_URL, 'operate/docker.md#images')).toBe(
-    `http://127.0.0.1:${DEFAULT_PORT}/operate/docker.html#images`,
-  );
 });

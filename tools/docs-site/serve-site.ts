@@ -5,7 +5,6 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { extname, join } from 'node:path';
 
-/** The web console suggests this port while `admin.docs.url` is not set. */
 export const DEFAULT_PORT = 9680;
 
 const CONTENT_TYPES: Record<string, string> = {

@@ -29,11 +29,10 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     await withBrowser(async (browser) => {
       const { page, visit, check, openDialog } = await openConsole(browser, consoleUrl(cluster));
       await visit('/');
-      // This gateway has no `admin.docs.url`, so the finding's help explains how to serve the manual.
-      const help = await openDialog('Read more');
-      await help.getByRole('link', { name: '/operate/cluster-health.html#REPLICA_UNREPAIRABLE' }).waitFor();
-      await check();
-      await help.getByRole('button', { name: 'Close' }).click();
+      // This gateway has no `admin.docs.url`, so the finding's help is in its own copy of the manual.
+      await visit(`/${await page.getByRole('link', { name: 'Read more' }).first().getAttribute('href')}`);
+      await page.locator('#REPLICA_UNREPAIRABLE:target').waitFor();
+      await visit('/');
       const dialog = await openDialog('Discard corrupt records');
       const submit = dialog.locator('button[type=submit]');
       await dialog.getByLabel('to confirm').fill('orders-0');

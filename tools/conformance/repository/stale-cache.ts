@@ -58,7 +58,7 @@ const CHANGES = [
   {
     file: 'docs/reference/metrics.md',
     line: 'A sentence.',
-    runs: ['test apps/milena', 'tools/tidy/tidy.ts', 'format docs'],
+    runs: ['test apps/milena', 'tools/tidy/tidy.ts', 'format docs', 'tools/build/if-changed.ts admin-gateway'],
     cached: ['lint apps/milena', 'test libs/core/raft'],
   },
   {

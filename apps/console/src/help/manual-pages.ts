@@ -1,8 +1,8 @@
 // The pages of the manual to which the console links, as paths below `docs`. tools/docs-site/console-links.spec.ts
 // checks that each page and anchor exists.
 
-/** Where `npm run docs` serves the manual. */
-export const LOCAL_DOCS_URL = 'http://127.0.0.1:9680/';
+/** Where the gateway serves its copy of the manual, relative to the console. */
+export const BUNDLED_DOCS_URL = 'manual/';
 
 /** The help for each entry of the navigation, by its path. */
 export const HELP_BY_SECTION = {

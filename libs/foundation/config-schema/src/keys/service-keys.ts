@@ -163,7 +163,7 @@ export const SERVICE_KEYS = {
     },
     scope: 'gateway',
     update: 'read-only',
-    doc: 'URL of the documentation site, to which the help links of the web console lead. Every authenticated caller can read it. If it is empty, a help link explains how to serve the manual from a clone.',
+    doc: 'URL of the documentation site, to which the help links of the web console lead. Every authenticated caller can read it. If it is empty, they lead to the manual in the gateway.',
     differs: 'Not a Kafka config.',
   },
   'admin.trace.url.template': {
