@@ -157,9 +157,6 @@ async function checkMirroredSchemas(clusters: LinkedClusters) {
   deepStrictEqual([status, body.error_code], [422, 42205]);
   match(body.message!, /read-only mirror.*milena mirror promote/);
 
-  // The link reports the replaced local topic as a conflict until its next round.
-  const check = () => clusters.mirror('promote --dry-run');
-  await untilStatus('the check of the promotion', check, () => true);
   await clusters.mirror('promote --idle 1s');
   deepStrictEqual((await register(rest, 'new', 'int')).body.id, 43);
 }

@@ -58,6 +58,8 @@ async function newTopics(
     const read = configsOf.value(name);
     if (read.ok && isMirrorOf(round.config.clusterId, read.value)) continue;
     if (image.topicByName(name) !== undefined) {
+      // `claimSchemasTopic` replaces that topic in this round, or reports why it cannot.
+      if (round.link.settings.mirrorsSchemas && name === round.config.server.string('schema.registry.topic')) continue;
       const message = `Topic '${name}' is not mirrored, because this cluster has a topic of that name. Delete that, or exclude the topic from the link.`;
       const blocksPromotion = round.link.promotion?.skipsTakenNames !== true;
       round.warn({ kind: 'topic-conflict', topic: name, message, blocksPromotion });

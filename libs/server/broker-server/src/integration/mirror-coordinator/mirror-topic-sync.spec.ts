@@ -26,6 +26,20 @@ function hideTopics(fixture: CoordinatedLink, error: ErrorName, brokerIds: reado
 }
 
 describe('the coordinator of a link', () => {
+  it('reports no conflict for the schemas topic, which another step replaces or reports', async () => {
+    const fixture = await CoordinatedLink.start();
+    fixture.createSourceTopic('_schemas', testUuid(51));
+    const [topic, partition] = fixture.topicRecords([1]);
+    fixture.log.append([
+      { ...topic, name: '_schemas' },
+      partition,
+      { ...partition, partitionId: 1 },
+    ] as MetadataRecord[]);
+    await fixture.link({ mirrorsSchemas: true });
+    expect(JSON.stringify(fixture.status)).toContain('schemas of its own');
+    expect(fixture.warnings).toEqual([]);
+  });
+
   it('mirrors new topics, partitions and configs, and never touches a local topic', async () => {
     const fixture = await CoordinatedLink.start({ config: { 'log.retention.ms': '1000' } });
     const { source, log } = fixture;
