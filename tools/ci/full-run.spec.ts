@@ -32,9 +32,7 @@ it('counts a result only for the product that it was run on', () => {
 it('records nothing if the product changes during the run', () => {
   const parts = open().all([passing]);
   product = 'second';
-  const warning = jest.spyOn(console, 'error').mockImplementation();
   run(parts);
-  warning.mockRestore();
   for (product of ['first', 'second']) expect(open().status([passing]).isPassed).toBe(false);
 });
 
