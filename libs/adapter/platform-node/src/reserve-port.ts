@@ -8,8 +8,11 @@ const LOOPBACK = '127.0.0.1';
 /** A range of ports, from `first` inclusive to `end` exclusive. */
 type PortRange = readonly [first: number, end: number];
 
-/** Ports below the ephemeral range for outgoing connections, which starts at 32768 on Linux and 49152 elsewhere. */
-const NON_EPHEMERAL_PORTS: PortRange = [10_000, 32_768];
+/**
+ * Ports below the ephemeral range for outgoing connections, which starts at 32768 on Linux and 49152 elsewhere. Browsers and
+ * `fetch` refuse port 10080.
+ */
+const NON_EPHEMERAL_PORTS: PortRange = [10_081, 32_768];
 
 /**
  * Reserves a free TCP port on loopback for the lifetime of this process. No other caller on this machine gets the port,
