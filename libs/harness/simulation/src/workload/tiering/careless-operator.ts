@@ -1,3 +1,4 @@
+import { storeGeneration } from '@milena/metadata';
 import { sleep } from '@milena/platform';
 import { createMemoryObjectService, type SeededRandom } from '@milena/platform/testing';
 import { findUnhealthy } from '../../checkers/find-unhealthy';
@@ -227,7 +228,8 @@ export class CarelessOperator {
     const losesManifests = this.#choose('lost manifests', [false, true]);
     if (losesManifests) this.#loseManifests();
     // A restore cannot tell a remote log that was emptied after the backup from a lost one, so the operator confirms.
-    const allowDataLoss = losesManifests || TOPICS.some((topic) => hasBeenEmptied(source, topic));
+    const isEmptied = TOPICS.some((topic) => hasBeenEmptied(source, topic));
+    const allowDataLoss = losesManifests || isEmptied || hasOnlyFormerPoints(source);
     this.#writers.handOver(cluster);
     this.#main = target;
     await cluster.untilNone(async () => {
@@ -291,6 +293,11 @@ function requireOnlyUploaded({ required }: TopicOperator, source: TopicOperator)
     const retained = new Set(source.required.of(topic));
     required.release(topic, (record) => record.offset >= end || !retained.has(record));
   }
+}
+
+/** Whether a cluster has made no recovery point since its restore or take-over, which a restore reports as data loss. */
+function hasOnlyFormerPoints({ cluster: { image } }: TopicOperator): boolean {
+  return storeGeneration(image) > 0 && (image.remoteStorage?.recoveryPoints?.complete ?? 0) === 0;
 }
 
 function hasBeenEmptied({ cluster: { image }, required }: TopicOperator, topic: string): boolean {
