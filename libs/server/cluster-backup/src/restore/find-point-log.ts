@@ -43,7 +43,9 @@ export async function findPointLog(query: PointLogQuery, signal: AbortSignal): P
     if (!found.ok) return found;
     if (!hasStart(found.value) || found.value.losses.length > 0) continue;
     const state = { ...found.value.state, version: newest.value.state.version };
-    return { ok: true, value: { ...found.value, state, losses: isExact ? [] : newest.value.losses } };
+    const hasLaterRecords =
+      !isExact && hasRemoteRecords(newest.value.state) && newest.value.state.endOffset > state.endOffset;
+    return { ok: true, value: { ...found.value, state, hasLaterRecords, losses: isExact ? [] : newest.value.losses } };
   }
   return ofNewest;
 }

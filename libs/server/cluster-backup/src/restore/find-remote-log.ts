@@ -41,6 +41,8 @@ export interface FoundRemoteLog {
   readonly losses: readonly string[];
   /** Set if `state` has no records because a later manifest starts after them, which shows that they were deleted. */
   readonly isDeleted?: boolean;
+  /** Set if later records were uploaded after an offset gap, and are left out in favour of a recovery point's. */
+  readonly hasLaterRecords?: boolean;
 }
 
 /** A manifest that is intact, as are its pages, or a sequence of segments whose manifest is lost or was never written. */
@@ -134,10 +136,9 @@ async function addNewerSegments(
     return { ok: true, value: { chosen, defects } };
   const chain = chainEndingWith(last, segments.value, knownStart);
   const [first = last] = chain;
-  const base =
-    first.baseOffset === chosen?.state.endOffset && first.previous === chosen.segments.at(-1)?.name
-      ? chosen
-      : undefined;
+  // A segment has no predecessor if retention had emptied the remote log, whose objects a recovery point may still hold.
+  const isNext = first.previous === '' || first.previous === chosen?.segments.at(-1)?.name;
+  const base = isNext && first.baseOffset === chosen?.state.endOffset ? chosen : undefined;
   const isLinked = base !== undefined || first.previous === '' || first.baseOffset <= knownStart;
   const gap = {
     origin,

@@ -47,6 +47,7 @@ export class TopicRestorer {
   readonly #lowered: string[] = [];
   readonly #expiring = new Set<string>();
   readonly #shortened = new Set<string>();
+  readonly #cutAtPoint = new Set<string>();
   #doneCount = 0;
   #totalCount = 0;
 
@@ -74,6 +75,10 @@ export class TopicRestorer {
     const empty = topics.filter(({ kind }) => kind === 'empty').map(({ name }) => name);
     report.warnAbout(empty, 'The backup does not protect these topics, which are restored WITHOUT RECORDS');
     report.warnAbout([...this.#shortened], 'Records of these partitions have expired or were deleted since the backup');
+    report.warnAbout(
+      [...this.#cutAtPoint],
+      'These partitions are restored without their newest uploads, because the records before those were deleted and never uploaded',
+    );
     report.warnAbout(
       [...this.offsets.skippingGroups],
       'These groups skip records that were deleted after the recovery point, whose results the restore may lack',
@@ -177,6 +182,7 @@ export class TopicRestorer {
     if (!isEmptied.ok) return isEmptied;
     const isShortened = pass.request.asOfMs > 0 && log.value.state.startOffset > (query.point?.startOffset ?? Infinity);
     if (isEmptied.value || isShortened) this.#shortened.add(`${topic.name}-${index}`);
+    if (log.value.hasLaterRecords === true) this.#cutAtPoint.add(`${topic.name}-${index}`);
     const expiredBytes = this.#expiredBytes(topic, log.value);
     if (expiredBytes > 0) this.#expiring.add(topic.name);
     const { state, leaderEpoch, segments } = log.value;

@@ -211,6 +211,26 @@ describe('a restore', () => {
     expect(third.partition.leaderEpoch).toBe(2_000_000);
   });
 
+  it.each([
+    { deleteBefore: 1, records: ['a', 'c'], warns: false },
+    { deleteBefore: 2, records: ['a'], warns: true },
+  ])('continues a point after its remote log was emptied, or warns: %j', async ({ deleteBefore, records, warns }) => {
+    const source = await new BackupFixture().startWithTopic([1]);
+    await source.writeSegments('a');
+    await source.makePoint();
+    if (deleteBefore === 2) await source.produced(1, ['b']);
+    source.deleteRecords(1, deleteBefore);
+    await source.time.advance(3_000);
+    await source.writeSegments('c');
+    await source.time.advance(1_200);
+    const cluster = await source.successor();
+    const { warnings } = await cluster.restore(TAKE_OVER);
+    expect({ records: await cluster.readable(1), warns: warnings.includes('newest uploads') }).toEqual({
+      records,
+      warns,
+    });
+  });
+
   it('does not bring back a partition that an earlier restore has rolled back', async () => {
     const source = await sourceCluster();
     const second = await source.successor();
