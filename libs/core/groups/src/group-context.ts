@@ -18,7 +18,7 @@ export interface GroupContext {
   topics(): TopicsView;
   readonly deadlines: Deadlines;
   readonly outbox: Outbox;
-  /** The deleted topics whose offsets are still being deleted, each with the groups that have committed to a successor. */
+  /** The deleted topics whose offsets are still being deleted, each with the groups that have since committed under its name. */
   readonly deletedTopics: Map<string, Set<string>>;
   readonly logger: Logger;
   /** Returns the time of the event being processed. */

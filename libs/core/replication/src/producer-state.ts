@@ -220,7 +220,8 @@ export class ProducerState {
     this.#put({
       producerId,
       epoch: producerEpoch,
-      batches: header.baseSequence === NO_SEQUENCE ? earlier : withNewest(earlier, of(header), this.#leadership),
+      batches:
+        header.baseSequence === NO_SEQUENCE ? earlier : withNewest(earlier, of(header), this.#leadership.firstOffset),
       lastTimestamp: maxTimestamp,
       coordinatorEpoch: isMirrored ? MIRROR_COORDINATOR_EPOCH : (known?.coordinatorEpoch ?? NO_EPOCH),
       currentTxnFirstOffset: begins ? baseOffset : (known?.currentTxnFirstOffset ?? NO_OFFSET),
@@ -302,10 +303,10 @@ export class ProducerState {
 function withNewest(
   earlier: readonly ProducerBatch[],
   newest: ProducerBatch,
-  leadership: { readonly firstOffset: Offset },
+  epochStartOffset: Offset,
 ): readonly ProducerBatch[] {
   const fifthLast = earlier.length - PRODUCER_BATCHES_MAX;
-  const isOfThisLeader = fifthLast >= 0 && (earlier[fifthLast]?.lastOffset ?? NO_OFFSET) >= leadership.firstOffset;
+  const isOfThisLeader = fifthLast >= 0 && (earlier[fifthLast]?.lastOffset ?? NO_OFFSET) >= epochStartOffset;
   if (!isOfThisLeader && fifthLast < PRODUCER_BATCHES_MAX) return [...earlier, newest];
   const dropped = isOfThisLeader ? fifthLast : 0;
   // The result outlives the request, so it has no spare capacity.

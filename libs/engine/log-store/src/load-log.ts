@@ -21,6 +21,7 @@ import { hasMovedUp, type BatchSurroundings } from './segments/moved-base-offset
 import { createPlaceholder, isPlaceholder } from './segments/placeholder';
 import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
+import { unlessMalformed } from './segments/unless-malformed';
 import { quarantine } from './segments/quarantine';
 import { replayProducers } from './rebuild-producers';
 import { isTornAppend, mayFollowInSegment, overflowsSegment, scanValidBatches } from './segments/scan-valid-batches';
@@ -131,15 +132,6 @@ function endWithoutGaps(segment: LogSegment): number {
   let end: number = segment.baseOffset;
   for (const { header } of segment.headersFrom(segment.baseOffset)) end += header.nextOffset - header.baseOffset;
   return end;
-}
-
-function unlessMalformed<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof MalformedInput) return undefined;
-    throw error;
-  }
 }
 
 /** Makes a segment that ends at offset `end` count as corrupt from its start, until a scan has found the ranges. */

@@ -82,10 +82,10 @@ export function deleteOffsetsOfTopics(context: GroupContext): boolean {
 }
 
 /**
- * Call it before a group commits offsets of `topics`. If one has the name of a deleted topic, this deletes the group's
- * old offsets now, and keeps later passes from deleting the new ones.
+ * Deletes a group's offsets of deleted topics before it commits offsets of `topics`. One of those may have been created again
+ * under the same name, and later passes must not delete its new offsets.
  */
-export function forgetPredecessors(context: GroupContext, groupId: string, topics: Iterable<string>): void {
+export function deleteStaleOffsetsBeforeCommit(context: GroupContext, groupId: string, topics: Iterable<string>): void {
   if (context.deletedTopics.size === 0) return;
   const persisted = context.image().group(groupId);
   if (persisted !== undefined) deleteOffsetsOfGroup(context, groupId, persisted);

@@ -6,7 +6,7 @@ import { keepAlive } from '../classic-groups/membership';
 import type { GroupContext } from '../group-context';
 import type { CommitOffsetsRequest, CommitOffsetsResponse, OffsetToCommit } from '../offset-requests';
 import type { Respond } from '../outbox';
-import { forgetPredecessors } from './cleanup';
+import { deleteStaleOffsetsBeforeCommit } from './cleanup';
 import { skipsMemberValidation, type CommitPartitionValidator } from './validate-offset-commit';
 
 /** Builds an OffsetCommit response with the same error code for all partitions. */
@@ -70,7 +70,7 @@ export function writeOffsets(
     })),
   });
   if (records.length === 0) return context.outbox.addResponse(respond, response('NONE'));
-  forgetPredecessors(context, request.groupId, latest.keys());
+  deleteStaleOffsetsBeforeCommit(context, request.groupId, latest.keys());
   return context.outbox.write({
     operation: 'offset commit',
     records,

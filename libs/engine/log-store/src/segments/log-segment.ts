@@ -14,6 +14,7 @@ import { segmentFileName } from './segment-files';
 import { SegmentTail } from './segment-tail';
 import { TimeIndex, type TimeIndexEntry } from './time-index';
 import { TransactionIndex, type AbortedTransaction, type RetainedAborted } from './transaction-index';
+import { unlessMalformed } from './unless-malformed';
 
 /** The file positions and relative offsets of a segment are int32. */
 export const INT32_MAX = 0x7fffffff;
@@ -64,12 +65,7 @@ function newestRecordIn({ recordCount, maxTimestamp }: SegmentBatch): TimestampM
 
 /** Runs a check that reads the log, and returns false if it hits malformed data. */
 function falseIfCorrupt(look: () => boolean): boolean {
-  try {
-    return look();
-  } catch (error) {
-    if (error instanceof MalformedInput) return false;
-    throw error;
-  }
+  return unlessMalformed(look) ?? false;
 }
 
 /**
