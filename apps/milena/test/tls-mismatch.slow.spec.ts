@@ -102,5 +102,5 @@ it('reports a TLS port that does not speak HTTP/2 in one line', async () => {
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const health = run('milena', 'cluster', 'health', '--admin-server', address, ...WITH_TLS);
   const { stderr } = await health.finally(() => server.close());
-  expect(stderr).toMatch(/^milena: .*check that this is the gateway's gRPC port\n$/);
+  expect(stderr).toMatch(/^milena: .*that this is its gRPC port\n$/);
 });

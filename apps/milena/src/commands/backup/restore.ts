@@ -1,7 +1,7 @@
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import type { Client } from '@connectrpc/connect';
 import { CommandFailure, dataText, printable, type GatewayOptions } from '@milena/cli-runtime';
-import { kafkaErrorOf, messageJson, withGateway } from '@milena/cli-runtime/gateway';
+import { isOutcomeUnknown, kafkaErrorOf, messageJson, withGateway } from '@milena/cli-runtime/gateway';
 import {
   BackupService,
   RestoredTopicSchema,
@@ -125,7 +125,7 @@ interface Run {
   readonly start: (client: Client<typeof BackupService>) => AsyncIterable<Pick<RestoreClusterResponse, 'report'>>;
   /** The text below the table of topics. */
   readonly summaryLines: (summary: RestoreSummary) => readonly string[];
-  /** What to do after a failure of a run that has begun, and is no dry run. */
+  /** What to do after a failure of a run that may have begun, and is no dry run. */
   readonly advice?: string;
 }
 
@@ -152,14 +152,15 @@ async function printReport(options: ReportOptions, { start, summaryLines, advice
     await withGateway(options, async (gateway) => {
       for await (const { report } of start(gateway.client(BackupService))) {
         if (report.case === 'progress' && output === 'table') process.stderr.write(progressText(report.value));
-        hasBegun ||= !dryRun;
+        hasBegun = true;
         if (report.case === 'restoredTopic') topics.push(report.value);
         if (report.case === 'warning') warnings.push(report.value);
         if (report.case === 'summary') await printResult(report.value);
       }
     });
   } catch (error) {
-    if (!hasBegun || advice === undefined || !(error instanceof CommandFailure)) throw error;
+    if (dryRun || advice === undefined || !(error instanceof CommandFailure)) throw error;
+    if (!hasBegun && !isOutcomeUnknown(error.cause)) throw error;
     throw new CommandFailure(error.exitCode, `${error.message}\n${advice}`, { cause: error });
   } finally {
     printWarnings(warnings.map(({ message, dataLoss }) => (dataLoss ? `DATA LOSS: ${message}` : message)));

@@ -20,6 +20,13 @@ export function isConnectionFailure(error: ConnectError): boolean {
   return !isKnown && kafkaErrorOf(error) === undefined;
 }
 
+/** Whether a call that failed with `error` may have taken effect, because the gateway or a node behind it did not respond. */
+export function isOutcomeUnknown(error: unknown): boolean {
+  const name = kafkaErrorOf(error);
+  if (name === 'BROKER_NOT_AVAILABLE' || name === 'REQUEST_TIMED_OUT') return true;
+  return error instanceof ConnectError && isConnectionFailure(error);
+}
+
 /** Converts the error of a call to the gateway at `address` to a CommandFailure with a message of one line. */
 export function gatewayFailure(error: ConnectError, address: string): CommandFailure {
   const text = error.rawMessage.replaceAll(/\s*\n\s*/g, ' ');
@@ -38,5 +45,5 @@ function callProblem(code: Code, text: string): string {
   if (code === Code.Unimplemented)
     return `${text}; the port is not a gateway's gRPC port, or the gateway does not have this method`;
   if (code === Code.ResourceExhausted) return text;
-  return `the connection failed (${text}); check that this is the gateway's gRPC port`;
+  return `the connection failed (${text}); check that the gateway runs, and that this is its gRPC port`;
 }

@@ -1,4 +1,4 @@
 export { allPages } from './all-pages';
 export { withGateway, type GatewayClient } from './gateway-client';
-export { kafkaErrorOf } from './gateway-failure';
+export { isOutcomeUnknown, kafkaErrorOf } from './gateway-failure';
 export { messageJson, printMessage, printMessages } from './print-messages';
