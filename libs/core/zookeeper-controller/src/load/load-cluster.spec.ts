@@ -1,4 +1,4 @@
-import { partitionStateBody, readTopicBody } from '@milena/zookeeper';
+import { partitionStateBody, readPartitionStateBody, readTopicBody } from '@milena/zookeeper';
 import { registerBrokers, TestController } from '../testing/test-controller';
 import { ZnodeStore } from '../testing/znode-store';
 import { CorruptZnode } from './cluster-znodes';
@@ -57,6 +57,21 @@ describe('loading a cluster', () => {
     store.put('/brokers/topics/t/partitions/0/state', partitionStateBody(state, 1), writtenAt);
     const { records } = loadCluster(store.found(), () => 'AQEBAQEBAQEBAQEBAQEBAQ');
     expect(records).toContainEqual(expect.objectContaining({ type: 'PartitionRecord', leader: expected }));
+  });
+
+  // Broker N registered at zxid 10 + N, and broker 9 is offline.
+  it.each([
+    ['a restarted follower', [1, 3, 9], { leader: 1, isr: [1, 9], partitionEpoch: 1 }],
+    ['a restarted leader', [3, 1], { leader: -1, isr: [1], partitionEpoch: 1 }],
+    ['no member that has stayed alive', [3, 9], { leader: -1, isr: [3, 9], partitionEpoch: 0 }],
+  ])('recovers an ISR with %s', (_, isr, expected) => {
+    const store = newCluster();
+    store.put('/brokers/topics/t', json({ version: 1, partitions: { '0': isr } }), 12);
+    const state = { leader: isr[0]!, leaderEpoch: 4, isr, leaderRecoveryState: 'RECOVERED' as const };
+    store.put('/brokers/topics/t/partitions/0/state', partitionStateBody(state, 1), 12);
+    expect(new TestController(store).image.topicByName('t')?.partition(0)).toMatchObject(expected);
+    const { data, stat } = store.found().find('/brokers/topics/t/partitions/0/state')!;
+    expect([readPartitionStateBody(data).isr, stat.version]).toEqual([expected.isr, expected.partitionEpoch]);
   });
 
   it('skips and reports corrupt broker and config znodes', () => {

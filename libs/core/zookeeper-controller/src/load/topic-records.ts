@@ -41,7 +41,8 @@ export function* topicRecords(znodes: ClusterZnodes, context: TopicsContext): It
  * Loads the leader and ISR of a partition. A partition without a state znode is new, so its ISR is all its live
  * replicas. If a controller died between writing assignment and state, the two may disagree, so non-replicas are
  * dropped from the ISR. A leader that is offline, or has re-registered since the state was written, is cleared to force
- * an election.
+ * an election. A broker that has re-registered may have lost records, so it leaves the ISR, in a new partition epoch, if
+ * another member has been alive all the time.
  */
 function leadershipOf(
   znodes: ClusterZnodes,
@@ -56,8 +57,10 @@ function leadershipOf(
     return { leader: live[0] ?? NO_NODE, isr: live.length === 0 ? replicas : live, ...epochs };
   }
   const state = readZnode(znode, readPartitionStateBody);
-  const isr = state.isr.filter((id) => replicas.includes(id));
-  const { mzxid, version: partitionEpoch } = znode.stat;
-  const leads = isr.includes(state.leader) && (liveBrokers.get(state.leader) ?? Infinity) < mzxid;
-  return { ...state, isr, leader: leads ? state.leader : NO_NODE, partitionEpoch };
+  const members = state.isr.filter((id) => replicas.includes(id));
+  const { mzxid, version } = znode.stat;
+  const survivors = members.filter((id) => (liveBrokers.get(id) ?? Infinity) < mzxid);
+  const isr = members.filter((id) => survivors.length === 0 || survivors.includes(id) || !liveBrokers.has(id));
+  const partitionEpoch = isr.length < members.length ? version + 1 : version;
+  return { ...state, isr, leader: survivors.includes(state.leader) ? state.leader : NO_NODE, partitionEpoch };
 }

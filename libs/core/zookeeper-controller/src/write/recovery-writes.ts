@@ -17,13 +17,13 @@ import {
   topicPath,
 } from '../kafka-paths';
 import { entityZnodeData } from './client-znodes';
-import { topicData } from './topic-writes';
+import { stateUpdates, topicData } from './topic-writes';
 import { creation, deletion, update, type WriteContext, type WriteGroup } from './write-group';
 
 /**
  * Yields the recovery writes that make the loaded znodes match the image built from them: finishes topic deletions,
- * creates missing partition states, and assigns ids to topics from before Kafka 2.8. They must precede any
- * `changeWrites`. Usually there are none.
+ * creates missing partition states, removes restarted brokers from ISRs, and assigns ids to topics from before Kafka 2.8.
+ * They must precede any `changeWrites`. Usually there are none.
  */
 export function* recoveryWrites(
   image: MetadataImage,
@@ -50,7 +50,11 @@ function* topicCompletion(topic: TopicImage, found: ClusterZnodes, context: Writ
   for (const [partition, state] of [...topic.partitions()].entries()) {
     const parent = partitionPath(name, partition);
     const path = statePath(name, partition);
-    if (found.has(path)) continue;
+    const version = found.find(path)?.stat.version;
+    if (version !== undefined) {
+      if (version < state.partitionEpoch) yield stateUpdates({ topic: name, partition, state }, version, context);
+      continue;
+    }
     const made = creation(path, partitionStateBody(state, context.controllerEpoch), context);
     yield found.has(parent) ? [made] : [creation(parent, undefined, context), made];
   }

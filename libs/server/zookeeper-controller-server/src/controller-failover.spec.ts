@@ -1,0 +1,52 @@
+import { alterPartitionReassignmentsRpc, createTopicsRpc } from '@milena/cluster-protocol';
+import { callTo, type ZookeeperCall } from '@milena/zookeeper';
+import { SESSION_MS, ZookeeperModeFixture } from './testing/zookeeper-mode-fixture';
+
+const REQUEST = { principal: 'User:alice', validateOnly: false, timeoutMs: 5_000 };
+const TOPIC_PATH = '/brokers/topics/events';
+
+let fixture: ZookeeperModeFixture;
+
+afterEach(() => expect(fixture.fatal).toEqual([]));
+
+const stateOn = (id: number) => fixture.broker(id).server.context.image().topicByName('events')?.partition(0);
+const controllerId = () => fixture.controller()?.id ?? -1;
+
+async function start(ids: readonly number[], keys: Record<string, string> = {}): Promise<void> {
+  fixture = await ZookeeperModeFixture.started();
+  fixture.keys = keys;
+  for (const id of ids) await fixture.start(id);
+}
+
+/** Creates the topic `events` with one partition, and produces the record `a`. */
+async function createEvents(...brokerIds: [number, ...number[]]): Promise<void> {
+  const assignments = [{ partition: 0, brokerIds }];
+  const topic = { name: 'events', partitions: -1, replicationFactor: -1, assignments, configs: [] };
+  await fixture.call(controllerId(), createTopicsRpc, { ...REQUEST, topics: [topic] });
+  await fixture.time.advance(1_000);
+  expect((await fixture.produce(brokerIds[0], 'events', 'a')).error).toBe('NONE');
+}
+
+async function zookeeper<Response>(call: ZookeeperCall<Response>): Promise<Response> {
+  const result = await fixture.time.resolve(fixture.operator().request(call));
+  if (!result.ok) throw new Error(result.error);
+  return result.value;
+}
+
+async function failOver(): Promise<void> {
+  await zookeeper(callTo.delete('/controller'));
+  await fixture.time.advance(5_000);
+}
+
+describe('a new controller in ZooKeeper mode', () => {
+  it('does not elect a broker that has come back with an empty disk while there was no controller', async () => {
+    await start([1, 2, 3]);
+    expect(controllerId()).toBe(1);
+    await createEvents(1, 2, 3);
+    fixture.kill(1);
+    await fixture.launch(1, 'replacement');
+    await fixture.time.advance(4 * SESSION_MS);
+    expect(await fixture.read(stateOn(2)?.leader ?? -1, 'events')).toEqual(['a']);
+    expect(stateOn(2)?.isr).toHaveLength(3);
+  });
+});
