@@ -49,4 +49,22 @@ describe('a new controller in ZooKeeper mode', () => {
     expect(await fixture.read(stateOn(2)?.leader ?? -1, 'events')).toEqual(['a']);
     expect(stateOn(2)?.isr).toHaveLength(3);
   });
+
+  it('completes a reassignment whose last state was written without its assignment', async () => {
+    await start([1, 2, 3]);
+    await createEvents(1, 3);
+    fixture.kill(3);
+    await fixture.time.advance(2 * SESSION_MS);
+    const topics = [{ name: 'events', partitions: [{ partition: 0, target: [1, 2] }] }];
+    fixture.network.block('host2', 'host1');
+    await fixture.call(1, alterPartitionReassignmentsRpc, { ...REQUEST, topics, allowReplicationFactorChange: true });
+    const { data: inProgress } = await zookeeper(callTo.getData(TOPIC_PATH));
+    expect(String(inProgress)).toContain('"adding_replicas":{"0":[2]}');
+    fixture.network.healAll();
+    await fixture.until('it completes', () => stateOn(1)?.replicas.length === 2);
+    // The assignment is written after the state, and possibly in a later multi.
+    await zookeeper(callTo.setData(TOPIC_PATH, inProgress));
+    await failOver();
+    expect(stateOn(1)).toMatchObject({ replicas: [1, 2], addingReplicas: [], removingReplicas: [] });
+  });
 });

@@ -2,6 +2,7 @@ import type { PartitionChangeRecord, PartitionState } from '@milena/metadata';
 import { NO_NODE, type Uuid } from '@milena/model';
 import { partitionChange } from './partition-change';
 import type { PartitionRules } from './partition-rules';
+import { completedReassignment } from './reassignment';
 
 /** A partition whose leader and ISR may be out of date with the state of its brokers. */
 export interface UnsettledPartition {
@@ -29,7 +30,9 @@ export function settlePartition(
   const lost = lostReplicas(state, rules);
   const wasEligible = elr.some((id) => id === lossyBroker);
   const isSound = state.leader !== NO_NODE && lost.length === 0 && isr.every((id) => rules.isActive(id));
-  if (isSound && !wasEligible && !rules.isInMaintenance(state.leader)) return undefined;
+  // ZooKeeper stores the ISR and the assignment in two znodes, and a controller may have written only the first.
+  const mayComplete = completedReassignment(state, isr) !== undefined;
+  if (isSound && !wasEligible && !mayComplete && !rules.isInMaintenance(state.leader)) return undefined;
   const lossyReplicas = lossyBroker === undefined ? lost : [...lost, lossyBroker];
   const active = isr.filter((id) => rules.isActive(id) && !lost.includes(id));
   const targetIsr = active.length > 0 || rules.elrEnabled ? active : isr.filter((id) => !lost.includes(id));
