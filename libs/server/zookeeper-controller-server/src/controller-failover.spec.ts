@@ -67,4 +67,22 @@ describe('a new controller in ZooKeeper mode', () => {
     await failOver();
     expect(stateOn(1)).toMatchObject({ replicas: [1, 2], addingReplicas: [], removingReplicas: [] });
   });
+
+  it('ignores a deletion marker if delete.topic.enable is false', async () => {
+    await start([1], { 'delete.topic.enable': 'false' });
+    await createEvents(1);
+    await zookeeper(callTo.create('/admin/delete_topics/events', undefined));
+    await failOver();
+    expect(await fixture.read(1, 'events')).toEqual(['a']);
+    expect((await zookeeper(callTo.getChildren('/admin/delete_topics'))).names).toEqual([]);
+  });
+
+  it('ignores a deletion marker that is older than the topic', async () => {
+    await start([1]);
+    await zookeeper(callTo.create('/admin/delete_topics/events', undefined));
+    await createEvents(1);
+    await failOver();
+    expect(await fixture.read(1, 'events')).toEqual(['a']);
+    expect((await zookeeper(callTo.getChildren('/admin/delete_topics'))).names).toEqual([]);
+  });
 });

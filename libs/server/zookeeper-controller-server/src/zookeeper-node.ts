@@ -96,7 +96,7 @@ class RunningNode implements ZookeeperNode {
       serviceHost.unary(method, () => Promise.resolve(NO_QUORUM));
     }
     const { acl = openZnodes } = zookeeper;
-    this.#controllerLog = new ControllerLog(nodeId, platform, acl);
+    this.#controllerLog = new ControllerLog(nodeId, platform, acl, controllerDefaults(server, []));
     this.#controller = createControllerServer({
       ...options,
       config: { clusterId, server },

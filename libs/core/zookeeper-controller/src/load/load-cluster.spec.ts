@@ -37,6 +37,14 @@ describe('loading a cluster', () => {
       expect(store.found().children(path)).toEqual([]);
   });
 
+  it('finishes a deletion that has begun, even if deletion is disabled', () => {
+    const store = newCluster();
+    store.put('/brokers/topics/gone', json({ version: 1, partitions: { '0': [1] } }), 50);
+    store.put('/admin/delete_topics/gone', undefined, 50);
+    const { records } = loadCluster(store.found(), noTopicId, { deleteTopicEnable: false });
+    expect(records.map(({ type }) => type)).not.toContain('TopicRecord');
+  });
+
   it('removes non-replicas from the ISR', () => {
     const store = newCluster();
     store.put('/brokers/topics/t', json({ version: 1, partitions: { '0': [1, 2] } }), 50);

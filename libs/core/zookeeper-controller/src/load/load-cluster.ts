@@ -25,7 +25,11 @@ export interface LoadedCluster {
  * anything else is written or pushed. Throws `CorruptZnode` for essential metadata: topics, feature levels, producer
  * ids, ACLs.
  */
-export function loadCluster(znodes: ClusterZnodes, newTopicId: () => Uuid): LoadedCluster {
+export function loadCluster(
+  znodes: ClusterZnodes,
+  newTopicId: () => Uuid,
+  { deleteTopicEnable = true } = {},
+): LoadedCluster {
   const leftOut: CorruptZnode[] = [];
   const intact = <Item extends object>(items: Iterable<Item | CorruptZnode>): readonly Item[] => {
     const retained: Item[] = [];
@@ -37,7 +41,7 @@ export function loadCluster(znodes: ClusterZnodes, newTopicId: () => Uuid): Load
   };
   const brokers = intact(brokersIn(znodes));
   const liveBrokers = new Map(brokers.map(({ brokerId, brokerEpoch = NO_OFFSET }) => [brokerId, brokerEpoch]));
-  const topics = [...topicRecords(znodes, { liveBrokers, newTopicId })];
+  const topics = [...topicRecords(znodes, { liveBrokers, newTopicId, deleteTopicEnable })];
   const topicNames = new Set(topics.flatMap((record) => (record.type === 'TopicRecord' ? [record.name] : [])));
   const configs = intact(configRecords(znodes, (name) => topicNames.has(name))).flat();
   const clients = [...intact([...entityZnodes(znodes)].flatMap(entityRecords)), ...aclRecords(znodes)];

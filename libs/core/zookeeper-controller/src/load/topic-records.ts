@@ -13,10 +13,12 @@ export interface TopicsContext {
   readonly liveBrokers: ReadonlyMap<number, Offset>;
   /** Generates an id for a topic that has none. */
   newTopicId(): Uuid;
+  /** `delete.topic.enable`. */
+  readonly deleteTopicEnable: boolean;
 }
 
 /**
- * Yields topic and partition records, skipping topics marked for deletion. Throws `CorruptZnode` for a corrupt topic:
+ * Yields topic and partition records, skipping deleted topics. Throws `CorruptZnode` for a corrupt topic:
  * if it were skipped, brokers would treat its logs as those of a deleted topic.
  */
 export function* topicRecords(znodes: ClusterZnodes, context: TopicsContext): Iterable<MetadataRecord> {
@@ -24,7 +26,7 @@ export function* topicRecords(znodes: ClusterZnodes, context: TopicsContext): It
   for (const name of znodes.children(TOPICS_PATH)) {
     const path = topicPath(name);
     const znode = znodes.find(path);
-    if (znode === undefined || znodes.has(deletionPath(name))) continue;
+    if (znode === undefined || isDeleted(znodes, name, context)) continue;
     const { topicId = context.newTopicId(), assignment } = readZnode(znode, readTopicBody);
     if (topicIds.has(topicId)) throw new CorruptZnode(path, 'duplicate topic id');
     topicIds.add(topicId);
@@ -35,6 +37,16 @@ export function* topicRecords(znodes: ClusterZnodes, context: TopicsContext): It
       yield { type: 'PartitionRecord', topicId, partitionId, ...assigned, ...leadership, directories };
     }
   }
+}
+
+/**
+ * Whether a deletion marker applies to the topic. One that is older than the topic does not. As in Kafka, none does if
+ * deletion is disabled, unless the deletion has begun, which removes the state of partition 0 first.
+ */
+function isDeleted(znodes: ClusterZnodes, name: string, { deleteTopicEnable }: TopicsContext): boolean {
+  const marker = znodes.find(deletionPath(name));
+  if (marker === undefined || marker.stat.czxid < (znodes.find(topicPath(name))?.stat.czxid ?? 0)) return false;
+  return deleteTopicEnable || !znodes.has(statePath(name, 0));
 }
 
 /**

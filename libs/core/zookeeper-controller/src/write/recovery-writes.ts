@@ -32,7 +32,8 @@ export function* recoveryWrites(
 ): Iterable<WriteGroup> {
   if (!found.has(FEATURE_PATH)) yield [creation(FEATURE_PATH, featureBody(image.features()), context)];
   for (const name of found.children(DELETIONS_PATH)) {
-    for (const path of [...found.subtree(topicPath(name)), deletionPath(name)]) yield [deletion(path)];
+    const topicPaths = image.topicByName(name) === undefined ? found.subtree(topicPath(name)) : [];
+    for (const path of [...topicPaths, deletionPath(name)]) yield [deletion(path)];
   }
   for (const topic of image.topics()) yield* topicCompletion(topic, found, context);
   yield* configCompletion(image, found, context);

@@ -1,3 +1,4 @@
+import type { ControllerDefaults } from '@milena/controller';
 import { createSnapshotDelta, emptyImage, encodeMetadataRecord, type MetadataImage } from '@milena/metadata';
 import { addOffset, failure, randomUuid, type Offset, type Result } from '@milena/model';
 import { sleep, type CallOrigin, type Platform } from '@milena/platform';
@@ -36,6 +37,7 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
     nodeId: number,
     private readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger' | 'tracer'>,
     private readonly acl: ZnodeAcl,
+    private readonly defaults: Pick<ControllerDefaults, 'deleteTopicEnable'>,
   ) {
     super(nodeId);
   }
@@ -74,7 +76,9 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
     const found = await readCluster(session);
     reading.end(found === undefined ? 'failed to read cluster metadata from zookeeper' : undefined);
     if (found === undefined) return undefined;
-    const loaded = this.#loaded(() => loadCluster(found, () => randomUuid((count) => random.bytes(count))));
+    const loaded = this.#loaded(() =>
+      loadCluster(found, () => randomUuid((count) => random.bytes(count)), this.defaults),
+    );
     if (loaded === undefined) return undefined;
     for (const { message } of loaded.leftOut)
       logger.warn('skipping corrupt znode; corrupt configs are copied to /config/damaged', {
