@@ -85,4 +85,17 @@ describe('a new controller in ZooKeeper mode', () => {
     expect(await fixture.read(1, 'events')).toEqual(['a']);
     expect((await zookeeper(callTo.getChildren('/admin/delete_topics'))).names).toEqual([]);
   });
+
+  it('gives no new id to a topic whose id a tool has removed, and waits for the repair (KAFKA-14190)', async () => {
+    await start([1]);
+    await createEvents(1);
+    const { data: intact } = await zookeeper(callTo.getData(TOPIC_PATH));
+    await zookeeper(callTo.setData(TOPIC_PATH, Buffer.from(JSON.stringify({ version: 1, partitions: { 0: [1] } }))));
+    await failOver();
+    expect(await fixture.read(1, 'events')).toEqual(['a']);
+    await zookeeper(callTo.setData(TOPIC_PATH, intact));
+    await fixture.until('a controller', () => fixture.controller() !== undefined);
+    expect((await fixture.produce(1, 'events', 'b')).error).toBe('NONE');
+    expect(await fixture.read(1, 'events')).toEqual(['a', 'b']);
+  });
 });

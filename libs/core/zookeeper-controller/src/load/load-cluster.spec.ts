@@ -26,6 +26,14 @@ describe('loading a cluster', () => {
     expect(store.found().has('/brokers/topics/old/partitions/1/state')).toBe(true);
   });
 
+  it('gives an id to a topic that was last changed before Milena first started', () => {
+    const store = newCluster();
+    store.put('/brokers/topics/old/partitions', undefined, 40);
+    store.put('/brokers/topics/old', json({ version: 1, partitions: { '0': [1] } }), 50);
+    store.put('/config/groups', undefined, 60);
+    expect(new TestController(store).image.topicCount).toBe(1);
+  });
+
   it('deletes a topic that is marked for deletion', () => {
     const store = newCluster();
     store.put('/brokers/topics/gone', json({ version: 1, partitions: { '0': [1] } }), 50);

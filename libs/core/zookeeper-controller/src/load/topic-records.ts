@@ -1,7 +1,7 @@
 import type { MetadataRecord, PartitionRecord } from '@milena/metadata';
 import { NO_NODE, ZERO_UUID, type Offset, type Uuid } from '@milena/model';
 import { readPartitionStateBody, readTopicBody, type PartitionAssignment } from '@milena/zookeeper';
-import { deletionPath, statePath, topicPath, TOPICS_PATH } from '../kafka-paths';
+import { CONFIG_PATHS, deletionPath, partitionsPath, statePath, topicPath, TOPICS_PATH } from '../kafka-paths';
 import { CorruptZnode, readZnode, type ClusterZnodes } from './cluster-znodes';
 
 /** Leader and ISR state of a partition: everything except its replica assignment. */
@@ -27,7 +27,10 @@ export function* topicRecords(znodes: ClusterZnodes, context: TopicsContext): It
     const path = topicPath(name);
     const znode = znodes.find(path);
     if (znode === undefined || isDeleted(znodes, name, context)) continue;
-    const { topicId = context.newTopicId(), assignment } = readZnode(znode, readTopicBody);
+    const { topicId: storedId, assignment } = readZnode(znode, readTopicBody);
+    if (storedId === undefined && hadTopicId(znodes, name))
+      throw new CorruptZnode(path, 'topic_id was removed; restore it from partition.metadata in a log of the topic');
+    const topicId = storedId ?? context.newTopicId();
     if (topicIds.has(topicId)) throw new CorruptZnode(path, 'duplicate topic id');
     topicIds.add(topicId);
     yield { type: 'TopicRecord', name, topicId };
@@ -47,6 +50,17 @@ function isDeleted(znodes: ClusterZnodes, name: string, { deleteTopicEnable }: T
   const marker = znodes.find(deletionPath(name));
   if (marker === undefined || marker.stat.czxid < (znodes.find(topicPath(name))?.stat.czxid ?? 0)) return false;
   return deleteTopicEnable || !znodes.has(statePath(name, 0));
+}
+
+/**
+ * Whether a topic znode without an id was overwritten, as by a tool from before Kafka 2.8 that adds partitions
+ * (KAFKA-14190). Brokers would delete the logs of a topic that gets another id. Every topic with partition znodes has
+ * had an id since Milena first started, which is when it created the parent of the group configs.
+ */
+function hadTopicId(znodes: ClusterZnodes, name: string): boolean {
+  const modified = znodes.find(topicPath(name))?.stat.mzxid ?? 0;
+  const createdAt = (path: string): number => znodes.find(path)?.stat.czxid ?? Infinity;
+  return modified > Math.max(createdAt(partitionsPath(name)), createdAt(CONFIG_PATHS.GROUP));
 }
 
 /**
