@@ -133,7 +133,7 @@ export {
 } from './balancing/balancing-requests';
 export { placementLimits } from './balancing/placement-limits';
 export { BalanceExecutor, hasBalancingWork } from './balancing/balance-executor';
-export { nextPlanBatch, type BalancePlan } from './balancing/balance-plan';
+export { INTERRUPTED, nextPlanBatch, type BalancePlan } from './balancing/balance-plan';
 export { cancelBalance } from './balancing/cancel-balance';
 export { setBrokerMode } from './balancing/set-broker-mode';
 export { startBalance } from './balancing/start-balance';

@@ -2,6 +2,7 @@ import { cancelBalanceRpc, setBrokerModeRpc, startBalanceRpc } from '@milena/clu
 import {
   cancelBalance,
   decide,
+  INTERRUPTED,
   nextPlanBatch,
   setBrokerMode,
   startBalance,
@@ -29,7 +30,11 @@ export const startBalanceApi: ControllerApi<StartBalanceRequest, BalancingRespon
     const context = { defaults: controller.defaults, wallMs: Math.floor(controller.options.platform.clock.wallMs()) };
     const options = { operation: 'start balance', timeoutMs: request.timeoutMs };
     let plan: BalancePlan | undefined;
-    const first = await submit(controller, { ...options, ...origin }, (image) => {
+    const { balance } = controller.latestImage;
+    const { callId: _, ...newCall } = origin;
+    // If a new controller has cancelled the incomplete plan, the retry must not get the response of the first attempt.
+    const call = balance?.id === request.balanceId && balance.detail === INTERRUPTED ? newCall : origin;
+    const first = await submit(controller, { ...options, ...call }, (image) => {
       const decision = startBalance(image, request, context);
       ({ plan } = decision);
       if (plan !== undefined) controller.balances.adopt(plan);
