@@ -26,6 +26,8 @@ export const TRANSACTION_RECORDS_MAX = 1_000_000;
 export class MetadataDelta {
   /** The image that the changes are relative to. */
   readonly base: MetadataImage;
+  /** Whether a snapshot replaces the base, so that no record states what was removed. */
+  readonly isSnapshot: boolean;
   #provenance: Provenance;
   #draft: ImageDraft;
   #transaction: OpenTransaction | undefined;
@@ -38,7 +40,8 @@ export class MetadataDelta {
   constructor(base: MetadataImage, snapshot?: Provenance) {
     this.base = base;
     const contents = (snapshot === undefined ? base : emptyImage).contents();
-    this.#compares = snapshot !== undefined;
+    this.isSnapshot = snapshot !== undefined;
+    this.#compares = this.isSnapshot;
     this.#provenance = snapshot ?? contents.provenance;
     this.#draft = createDraft(contents, { tracks: !this.#compares });
     this.#transaction = contents.openTransaction;

@@ -114,7 +114,7 @@ export class PartitionAssignment {
     this.#leaderChanges = [];
     const added = together(() => this.#updateHosted(delta, image));
     // A new topic may have the name of a deleted one, and so its directories.
-    yield* this.#deleteRemovedLogs(image);
+    yield* this.#deleteRemovedLogs(delta, image);
     // At startup the logs are open already, and a checkpoint between two steps would omit high watermarks.
     const stepSize = this.#isFirst ? added.length : LOGS_PER_STEP;
     for (let first = 0; first < added.length; first += stepSize) {
@@ -244,10 +244,13 @@ export class PartitionAssignment {
     if (before.leaderEpoch !== state.leaderEpoch) this.#leaderChanges.push(partition);
   }
 
-  *#deleteRemovedLogs(image: MetadataImage): Steps {
+  *#deleteRemovedLogs({ isSnapshot }: MetadataDelta, image: MetadataImage): Steps {
+    const { nodeId, places } = this.options;
+    // ZooKeeper may have lost data or been restored, so that its full image lacks a replica is no proof of a deletion.
+    const isUnproven = isSnapshot && places === undefined && image.broker(nodeId)?.isMigratingZkBroker !== true;
     const deleteLogs = (partitions: readonly Partition[]): void => {
       for (const { directory, topicId, topicPartition, settings, tiering } of partitions) {
-        const isNeeded = image.topicById(topicId) && tiering.mayHaveLastCopy();
+        const isNeeded = isUnproven ? Promise.resolve(true) : image.topicById(topicId) && tiering.mayHaveLastCopy();
         this.#removeLog(directory, topicPartition, 'delete', { delayMs: settings.fileDeleteDelayMs, isNeeded });
       }
     };

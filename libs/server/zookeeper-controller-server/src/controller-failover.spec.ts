@@ -1,4 +1,4 @@
-import { alterPartitionReassignmentsRpc, createTopicsRpc } from '@milena/cluster-protocol';
+import { alterPartitionReassignmentsRpc, createTopicsRpc, deleteTopicsRpc } from '@milena/cluster-protocol';
 import { callTo, type ZookeeperCall } from '@milena/zookeeper';
 import { SESSION_MS, ZookeeperModeFixture } from './testing/zookeeper-mode-fixture';
 
@@ -97,5 +97,31 @@ describe('a new controller in ZooKeeper mode', () => {
     await fixture.until('a controller', () => fixture.controller() !== undefined);
     expect((await fixture.produce(1, 'events', 'b')).error).toBe('NONE');
     expect(await fixture.read(1, 'events')).toEqual(['a', 'b']);
+  });
+});
+
+describe('a broker in ZooKeeper mode', () => {
+  const directories = () =>
+    fixture
+      .broker(1)
+      .disk.list('/data')
+      .filter((name) => name.startsWith('events'));
+
+  beforeEach(async () => {
+    await start([1]);
+    await createEvents(1);
+  });
+
+  it('retains the log of a topic that ZooKeeper has lost, as after a restore of its backup', async () => {
+    for (const path of ['/partitions/0/state', '/partitions/0', '/partitions', ''])
+      await zookeeper(callTo.delete(TOPIC_PATH + path));
+    await failOver();
+    expect(directories()).toEqual([expect.stringMatching(/-stray$/)]);
+  });
+
+  it('deletes the log of a topic that the controller has deleted', async () => {
+    await fixture.call(1, deleteTopicsRpc, { ...REQUEST, topics: [{ name: 'events' }] });
+    await fixture.time.advance(120_000);
+    expect(directories()).toEqual([]);
   });
 });

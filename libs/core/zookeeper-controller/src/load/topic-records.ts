@@ -54,7 +54,7 @@ function isDeleted(znodes: ClusterZnodes, name: string, { deleteTopicEnable }: T
 
 /**
  * Whether a topic znode without an id was overwritten, as by a tool from before Kafka 2.8 that adds partitions
- * (KAFKA-14190). Brokers would delete the logs of a topic that gets another id. Every topic with partition znodes has
+ * (KAFKA-14190). Brokers would set aside the logs of a topic that gets another id. Every topic with partition znodes has
  * had an id since Milena first started, which is when it created the parent of the group configs.
  */
 function hadTopicId(znodes: ClusterZnodes, name: string): boolean {
