@@ -18,7 +18,8 @@ export async function loadMetadata(
 ): Promise<Result<null>> {
   const { random, logger, clock } = platform;
   const beganMs = clock.monotonicMs();
-  const copy = copyCluster(cluster, () => randomUuid((count) => random.bytes(count)));
+  const deleteTopicEnable = server.boolean('delete.topic.enable');
+  const copy = copyCluster(cluster, () => randomUuid((count) => random.bytes(count)), { deleteTopicEnable });
   if (!copy.ok) return copy;
   const { records, leftOut } = copy.value;
   const batchRecords = server.number('zookeeper.metadata.migration.min.batch.size');

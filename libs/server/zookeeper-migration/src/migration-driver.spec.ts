@@ -105,6 +105,14 @@ describe('before the load', () => {
     expect(loadedTopics()).toEqual(['old']);
   });
 
+  it('loads a topic despite its deletion marker if delete.topic.enable is false', async () => {
+    await fixture.zookeeper(callTo.create('/admin/delete_topics/old', undefined));
+    fixture.brokers.keys = { 'delete.topic.enable': 'false' };
+    fixture.provision().elect(101);
+    await fixture.untilHybrid();
+    expect([loadedTopics(), await fixture.topicZnodes()]).toEqual([['old'], ['old']]);
+  });
+
   it('repeats a load that a failover cut off, without waiting for a broker that has died since', async () => {
     fixture.quorum.elect(101);
     await untilLoadAppended();

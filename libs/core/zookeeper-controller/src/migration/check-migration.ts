@@ -106,7 +106,7 @@ function warnings(znodes: MigrationZnodes, cluster: ClusterZnodes): readonly Mig
   const groups = childCount(UNLOADED_PATHS.consumers);
   const deleted = cluster
     .children(DELETIONS_PATH)
-    .map((name) => `topic ${name} is marked for deletion and is not copied`);
+    .map((name) => `topic ${name} is marked for deletion and is not copied, unless delete.topic.enable is false`);
   return [
     ...findingsOf('WARNING', 'STALE_MIGRATION_ZNODE', [
       znodes.has(MIGRATION_PATH) &&

@@ -8,8 +8,12 @@ import { loadCluster, type LoadedCluster } from '../load/load-cluster';
  * levels. `syncWrites` must follow before any push, because it stores the ids generated for old topics. Fails with
  * INVALID_REQUEST, naming the znode, if essential metadata is corrupt.
  */
-export function copyCluster(cluster: ClusterZnodes, newTopicId: () => Uuid): Result<LoadedCluster> {
-  const loaded = tryReadZnode(() => loadCluster(cluster, newTopicId));
+export function copyCluster(
+  cluster: ClusterZnodes,
+  newTopicId: () => Uuid,
+  { deleteTopicEnable = true } = {},
+): Result<LoadedCluster> {
+  const loaded = tryReadZnode(() => loadCluster(cluster, newTopicId, { deleteTopicEnable }));
   if (loaded instanceof CorruptZnode) return failure('INVALID_REQUEST', loaded.message);
   const records = loaded.records
     .filter(({ type }) => type !== 'FeatureLevelRecord')

@@ -196,6 +196,7 @@ export class MigrationFixture {
       meter: { ...noMeter, gauge: (name: string, _: string, read: ReadMetric) => void gauges.set(name, read) },
     };
     const server = testConfig({
+      ...this.brokers.keys,
       'zookeeper.metadata.migration.enable': `${hasFlag}`,
       'zookeeper.connect': 'zookeeper:2181',
       'broker.session.timeout.ms': '9000',
