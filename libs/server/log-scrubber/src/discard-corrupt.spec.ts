@@ -49,3 +49,26 @@ describe('discarding corrupt records', () => {
     expect((await fixture.readable(fixture.partition.leader))[0]).toBe('b');
   });
 });
+
+test('a discard does not give up a record that a follower has above its high watermark', async () => {
+  const fixture = new ScrubberFixture({ config: { 'log.scrubber.interval.ms': '2000' } });
+  await fixture.start(1, 2);
+  fixture.createTopic([1, 2], {}, { 'segment.ms': '1000' });
+  await fixture.time.advance(200);
+  await fixture.produced(1, ['a']);
+  // The follower has the record, but has not checkpointed a high watermark above it.
+  fixture.kill(2);
+  fixture.changePartition({ isr: [1] });
+  await fixture.time.advance(100);
+  await fixture.produced(1, ['b']);
+  await fixture.time.advance(2000);
+  await fixture.produced(1, ['c']);
+  for (const position of [65, 69 + 65]) fixture.disk(1).flipBits(FIRST, position, 1);
+  await fixture.time.advance(20_000);
+  await fixture.start(2);
+  await fixture.time.advance(20_000);
+  expect(await discard(fixture, 1)).toMatchObject({
+    value: { ranges: [{ lost: [{ startOffset: 1, endOffset: 2 }] }] },
+  });
+  expect(await fixture.readable(1)).toEqual(['a', 'c']);
+});

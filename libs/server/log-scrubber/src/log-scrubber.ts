@@ -126,8 +126,10 @@ export class LogScrubber implements BrokerModule {
   }: Plain<DiscardCorruptRecordsRequest>): Promise<Result<Plain<DiscardCorruptRecordsResponse>>> {
     const found = this.#find(topicId, partition);
     if (!found.ok) return found;
-    // Fenced brokers count too: their replicas may have the last copy.
-    const sources = this.#otherReplicas(found.value).map((id) => this.#source(found.value, id));
+    // The last copy may be on a fenced broker, or above the high watermark of a follower whose fetches fail.
+    const sources = this.#otherReplicas(found.value).map((id) =>
+      this.#source(found.value, id, { readsToLogEnd: true }),
+    );
     const discarded = await this.#repairs.discard(found.value, { sources, validateOnly });
     if (!discarded.ok) return discarded;
     const ranges = discarded.value.map((range) => ({
@@ -170,10 +172,11 @@ export class LogScrubber implements BrokerModule {
   }
 
   async #readRange(request: Uint8Array): Promise<Result<Uint8Array>> {
-    const { topicId, partition, from, upTo } = readRangeRpc.decodeRequest(request);
+    const { topicId, partition, from, upTo, readsToLogEnd } = readRangeRpc.decodeRequest(request);
     const found = this.#find(topicId, partition);
     if (!found.ok) return found;
-    const copy = await found.value.log.integrity.readCopy(from, minOffset(upTo, found.value.highWatermark));
+    const { log, highWatermark } = found.value;
+    const copy = await log.integrity.readCopy(from, minOffset(upTo, readsToLogEnd ? log.logEndOffset : highWatermark));
     if (!copy.ok) return copy;
     return success(readRangeRpc.encodeResponse(copy.value));
   }
@@ -181,7 +184,7 @@ export class LogScrubber implements BrokerModule {
   /** The other replicas whose brokers are not fenced. */
   #sourcesOf(partition: Partition): readonly CopySource[] {
     const unfenced = this.#otherReplicas(partition).filter((id) => this.options.image().broker(id)?.fenced === false);
-    return unfenced.map((id) => this.#source(partition, id));
+    return unfenced.map((id) => this.#source(partition, id, { readsToLogEnd: false }));
   }
 
   /** The brokers of the other replicas, ISR members first. */
@@ -192,11 +195,15 @@ export class LogScrubber implements BrokerModule {
   }
 
   /** Reads from the replica on another broker. After a failure, the broker is not called again. */
-  #source({ topicId, topicPartition: { partition } }: Partition, id: number): CopySource {
+  #source(
+    { topicId, topicPartition: { partition } }: Partition,
+    id: number,
+    { readsToLogEnd }: { readonly readsToLogEnd: boolean },
+  ): CopySource {
     let isFailed = false;
     return async (from, upTo) => {
       if (isFailed || this.#isClosed) return undefined;
-      const request = { topicId, partition, from, upTo };
+      const request = { topicId, partition, from, upTo, readsToLogEnd };
       const response = await this.#peers.call(id, readRangeRpc, request, { timeoutMs: READ_TIMEOUT_MS });
       isFailed = !response.ok;
       return response.ok ? response.value : undefined;

@@ -8,6 +8,8 @@ interface ReadRangeRequest {
   readonly partition: number;
   readonly from: Offset;
   readonly upTo: Offset;
+  /** If false, the replica returns nothing at or above its high watermark. */
+  readonly readsToLogEnd: boolean;
 }
 
 interface ReadRangeResponse {
@@ -17,21 +19,23 @@ interface ReadRangeResponse {
   readonly corruptUpTo: Offset | undefined;
 }
 
-/** Reads the first verified, committed batches in [from, upTo) from any replica, to repair a corrupt range. */
+/** Reads the first verified batches in [from, upTo) from any replica, to repair a corrupt range. */
 export const readRangeRpc = defineRpc(
   ReplicaService.method.readRange,
   {
-    toWire: ({ topicId, partition, from, upTo }: ReadRangeRequest) => ({
+    toWire: ({ topicId, partition, from, upTo, readsToLogEnd }: ReadRangeRequest) => ({
       topicId,
       partition,
       fromOffset: BigInt(from),
       endOffset: BigInt(upTo),
+      readsToLogEnd,
     }),
-    fromWire: ({ topicId, partition, fromOffset, endOffset }): ReadRangeRequest => ({
+    fromWire: ({ topicId, partition, fromOffset, endOffset, readsToLogEnd }): ReadRangeRequest => ({
       topicId: uuidFromWire(topicId),
       partition: naturalFromWire(partition, 'partition'),
       from: offsetFromWire(fromOffset),
       upTo: offsetFromWire(endOffset),
+      readsToLogEnd,
     }),
   },
   {

@@ -5,7 +5,7 @@ import type { LogState } from '../log-state';
 import { readCopy, type RangeCopy } from './read-copy';
 import { hasExpectedEpoch, SegmentReader } from './segment-reader';
 
-/** Requests the first committed batches in [from, upTo) from another replica. Resolves to undefined on any failure. */
+/** Requests the first batches in [from, upTo) from another replica. Resolves to undefined on any failure. */
 export type CopySource = (from: Offset, upTo: Offset) => Promise<RangeCopy | undefined>;
 
 /** The segment of `reader` as a source for its own repair: it has the batches of which only the leader epoch is corrupt. */

@@ -108,7 +108,7 @@ export class LogIntegrity {
 
   /**
    * Reads verified batches for another replica's repair; none if this log does not have the offsets. The caller must limit
-   * `upTo` to the high watermark.
+   * `upTo` to the high watermark, or for a discard to the log end offset.
    */
   readCopy(from: Offset, upTo: Offset): Promise<Result<RangeCopy>> {
     if (from < localLogStartOffset(this.log) || from >= upTo || upTo > this.log.logEndOffset) {
