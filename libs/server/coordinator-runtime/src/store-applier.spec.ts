@@ -1,6 +1,15 @@
 import { ByteWriter } from '@milena/bytes';
 import { DEFAULT_LOG_CONFIG, openPartitionLog, type PartitionLog } from '@milena/log-store';
-import { NO_EPOCH, offset, timestampMs, uuidFromBytes, uuidToBytes, ZERO_OFFSET, type KeyedBytes } from '@milena/model';
+import {
+  NO_EPOCH,
+  offset,
+  producerId,
+  timestampMs,
+  uuidFromBytes,
+  uuidToBytes,
+  ZERO_OFFSET,
+  type KeyedBytes,
+} from '@milena/model';
 import { noMeter, silentLogger, type StateChange, type StateEntry } from '@milena/platform';
 import {
   createMemoryDisk,
@@ -8,7 +17,7 @@ import {
   createSeededRandom,
   createVirtualTime,
 } from '@milena/platform/testing';
-import { encodeBatch } from '@milena/record-batch';
+import { encodeBatch, encodeTransactionMarker } from '@milena/record-batch';
 import { compactPages } from './compact-pages';
 import { CoordinatorStore } from './coordinator-store';
 import { StoreApplier } from './store-applier';
@@ -19,6 +28,7 @@ type Image = ReadonlyMap<string, string>;
 
 const TOPIC_ID = uuidFromBytes(Buffer.alloc(16, 7));
 const TOPIC_PARTITION = { topic: '__consumer_offsets', partition: 0 };
+const LOG_DIR = '/data/__consumer_offsets-0';
 const STORE_DIR = '/data/.coordinator-state';
 const NOTHING = { image: new Map(), nextOffset: 0, epoch: NO_EPOCH };
 
@@ -51,17 +61,18 @@ class Fixture {
   /** Records that were replayed from the store since the last restart. */
   replayed = 0;
 
-  openLog(firstDirtyOffset = ZERO_OFFSET): PartitionLog {
+  openLog({ firstDirtyOffset = ZERO_OFFSET, recoveryPoint = ZERO_OFFSET } = {}): PartitionLog {
     return openPartitionLog({
       queue: undefined,
       timers: undefined,
       disk: this.disk,
       clock: this.time.clock,
       logger: silentLogger,
-      dir: '/data/__consumer_offsets-0',
+      dir: LOG_DIR,
       topicPartition: TOPIC_PARTITION,
       config: DEFAULT_LOG_CONFIG,
-      recoveryPoint: ZERO_OFFSET,
+      recoveryPoint,
+      isCheckpointed: recoveryPoint > 0,
       cleanShutdown: false,
       firstDirtyOffset,
       recoveryRules: undefined,
@@ -241,7 +252,7 @@ describe('a store is ignored and rebuilt', () => {
     await fixture.commit(records(10, 1));
     fixture.append(records(5, null));
     await fixture.log.close();
-    fixture.log = fixture.openLog(offset(15));
+    fixture.log = fixture.openLog({ firstDirtyOffset: offset(15) });
     await fixture.expectRebuild();
   });
 
@@ -255,6 +266,45 @@ describe('a store is ignored and rebuilt', () => {
     await fixture.time.advance(2000);
     await fixture.commit([record(40, 2), record(41, 2), record(42, 2)]);
     expect((await fixture.restartAndLoad()).image).toEqual(fixture.expected);
+  });
+});
+
+describe('the store takes no aborted record for committed, although a start has skipped the corrupt abort marker', () => {
+  const file = (base: number, kind: string): string => `${LOG_DIR}/${String(base).padStart(20, '0')}.${kind}`;
+
+  test.each(['before', 'after'])('if it reads the log %s the repair', async (when) => {
+    const fixture = new Fixture();
+    const { time, disk } = fixture;
+    const producer = { producerId: producerId(7), producerEpoch: 0, timestamp: timestampMs(0) };
+    const header = { ...producer, baseOffset: ZERO_OFFSET, partitionLeaderEpoch: NO_EPOCH, isTransactional: true };
+    for (const [key, outcome] of (['abort', 'commit'] as const).entries()) {
+      fixture.log.appendAsLeader(encodeBatch({ ...header, baseSequence: key, records: [record(key, 1)] }), 0);
+      fixture.log.roll();
+      fixture.log.appendAsLeader(encodeTransactionMarker({ ...producer, outcome, coordinatorEpoch: 0 }), 0);
+      fixture.log.roll();
+    }
+    await fixture.log.close();
+    for (const name of disk.list(LOG_DIR)) if (/snapshot$|txn/.test(name)) disk.removeFile(`${LOG_DIR}/${name}`);
+    const flipMarker = (): void => disk.flipBits(file(1, 'log'), 65, 1);
+    flipMarker();
+    fixture.log = fixture.openLog({ recoveryPoint: offset(4) });
+    expect(fixture.log.logEndOffset).toBe(4);
+    fixture.restart();
+    const apply = (): Promise<void> => {
+      fixture.applier.committed();
+      return time.advance(2000);
+    };
+    const { integrity } = fixture.log;
+    const pause = (): Promise<boolean> => Promise.resolve(true);
+    if (when === 'before') await apply();
+    flipMarker();
+    await time.resolve(integrity.markStateStale(offset(1)));
+    await time.resolve(integrity.scan(offset(1), pause));
+    if (when === 'after') await apply();
+    await time.resolve(integrity.rebuildDerivedState({ isCompacted: true, highWatermark: offset(4), pause }));
+    await apply();
+    const { image, nextOffset } = await fixture.restartAndLoad();
+    expect([[...image.keys()], nextOffset]).toEqual([['key-1'], 4]);
   });
 });
 

@@ -121,7 +121,9 @@ export class StoreApplier<Image> {
     const { partition, store, logger } = this.options;
     const from = before.nextOffset;
     const upTo = partition.readableEnd('committed');
-    if (from >= upTo) return undefined;
+    const { integrity } = partition.log;
+    // Corruption can have hidden an abort from the transaction indexes. The repair triggers the next attempt.
+    if (from >= upTo || integrity.hasStaleState || integrity.corruptRanges().length > 0) return undefined;
     const hasChanged = watchLog(partition);
     const chunk = await readRecordChunk(partition.log, { from, upTo, isStable: true });
     if (this.#task.isClosed) return undefined;
