@@ -11,7 +11,7 @@ export interface Coordinator<Image> {
   readonly committedUpTo: LogPosition | undefined;
   /** Starts coordinating in the given leader epoch. */
   start(leaderEpoch: number): void;
-  /** Continues in a higher leader epoch without affecting pending requests. */
+  /** Continues in the next leader epoch without affecting pending requests. */
   continueIn(leaderEpoch: number): void;
   /** Notifies the coordinator that the partition's high watermark has advanced. */
   highWatermarkMoved(): void;

@@ -79,11 +79,14 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
   /** Handles a possible change of the partition's leader or leader epoch. */
   roleChanged(): void {
     const { leaderState, leader } = this.partition;
-    const before = this.#leaderEpoch;
     if (leaderState === undefined) {
       this.#unload();
       return this.#standby.follow();
     }
+    // Another coordinator may have run in a missed epoch, and fenced the transaction markers of this one.
+    const hasMissedEpoch = leader.leaderEpoch > (this.#leaderEpoch ?? Infinity) + 1;
+    if (hasMissedEpoch && this.#active !== undefined) this.#unload();
+    const before = this.#leaderEpoch;
     this.#leaderEpoch = leader.leaderEpoch;
     // A re-elected leader has the same log, so its active or loading coordinator stays valid.
     if (before !== undefined) {

@@ -1,3 +1,5 @@
+import { TRANSACTION_TOPIC } from '@milena/metadata';
+import { TOPIC } from '@milena/replica-manager/testing';
 import { ID, TransactionCoordinatorFixture } from '../../testing/transaction-coordinator-fixture';
 
 async function setUp(...ids: readonly number[]): Promise<TransactionCoordinatorFixture> {
@@ -115,6 +117,25 @@ describe('a transaction', () => {
     brokers.network.healAll();
     await brokers.time.advance(5_000);
     expect(await brokers.committedValues(leader)).toEqual(['a']);
+  });
+
+  test('that is prepared is completed by a coordinator that has missed the epoch of another one', async () => {
+    const { brokers, coordinator, leader, producer } = await ledElsewhere();
+    await brokers.write(leader, 'a', producer);
+    const { id: topicId } = brokers.log.image.topicByName(TRANSACTION_TOPIC)!;
+    const { leaderEpoch } = brokers.log.image.partition(topicId, 0)!;
+    // The marker of the other coordinator fences that of this one.
+    const marker = { producerId: producer.producerId, producerEpoch: producer.producerEpoch + 1, endsEpoch: true };
+    const partitions = [{ topic: TOPIC.name, partitions: [0] }];
+    const end = { ...marker, outcome: 'commit', coordinatorEpoch: leaderEpoch + 1, decision: 1, partitions } as const;
+    expect(await brokers.time.resolve(brokers.transactions(leader).writeEnds([end], 1_000))).toEqual(['NONE']);
+    await brokers.end(producer, 'commit');
+    await brokers.time.advance(1_000);
+    // One delta has both changes, as after a metadata snapshot.
+    const change = { type: 'PartitionChangeRecord', topicId, partitionId: 0 } as const;
+    brokers.log.append([leader, coordinator].map((id) => ({ ...change, leader: id })));
+    await brokers.time.advance(5_000);
+    expect(brokers.transactions(coordinator).describe(ID)).toMatchObject({ value: { status: 'CompleteCommit' } });
   });
 
   test('is aborted when another producer takes over, and the previous producer is fenced', async () => {
