@@ -46,7 +46,8 @@ export async function readRecordChunk(log: PartitionLog, range: ChunkRange): Pro
     if (isStable && (batch.header.isControl || isAborted(batch.header, aborted))) continue;
     const decoded = entriesOf(batch, { from, isStable });
     if (!decoded.ok) return decoded;
-    entries.push(...decoded.value);
+    // A batch can have more records than a call can take as arguments.
+    for (const entry of decoded.value) entries.push(entry);
   }
   return success({ entries, nextOffset });
 }

@@ -1,5 +1,5 @@
 import { DEFAULT_LOG_CONFIG, openPartitionLog, replaceFile, type PartitionLog } from '@milena/log-store';
-import { NO_EPOCH, timestampMs, ZERO_OFFSET, type LogEntry } from '@milena/model';
+import { NO_EPOCH, offset, timestampMs, ZERO_OFFSET, type KeyedBytes, type LogEntry } from '@milena/model';
 import { noMeter, silentLogger, sleep } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type VirtualTime } from '@milena/platform/testing';
 import { encodeBatch } from '@milena/record-batch';
@@ -188,4 +188,28 @@ test('a leader loads once a corrupt batch is intact again', async () => {
   await time.advance(3000);
   flip();
   expect(await time.resolve(loading)).toMatchObject({ image: 'ab' });
+});
+
+test('a leader loads a log that was truncated into an offset gap', async () => {
+  const time = createVirtualTime();
+  const log = openLog(time);
+  append(log, 'ab', 0);
+  const records = [{ key: Buffer.from('c'), value: VALUE }];
+  log.appendAsFollower(
+    encodeBatch({ baseOffset: offset(9), partitionLeaderEpoch: 0, timestamp: timestampMs(0), records }),
+  );
+  log.truncateTo(offset(5));
+  const loading = followed(time, log).readUpTo(log.logEndOffset);
+  expect(await time.resolve(loading, 10_000)).toMatchObject({ image: 'ab', nextOffset: 5 });
+});
+
+test('a leader loads a batch with more records than a function call can take as arguments', async () => {
+  const time = createVirtualTime();
+  const log = openLog(time);
+  const records = Array<KeyedBytes>(200_000).fill({ key: Buffer.from('a'), value: null });
+  log.appendAsFollower(
+    encodeBatch({ baseOffset: ZERO_OFFSET, partitionLeaderEpoch: 0, timestamp: timestampMs(0), records }),
+  );
+  const read = await time.resolve(followed(time, log).readUpTo(log.logEndOffset));
+  expect(read?.image.length).toBe(records.length);
 });

@@ -122,14 +122,14 @@ export class StandbyImage<Image> {
       }
       if (at.nextOffset >= upTo()) return { ...at, readFrom };
       const hasChanged = watchLog(partition);
-      const chunk = await readRecordChunk(partition.log, { from: at.nextOffset, upTo: upTo() });
+      const range = { from: at.nextOffset, upTo: upTo() };
+      const chunk = await readRecordChunk(partition.log, range);
       if (this.#currentRead !== turn || hasChanged()) continue;
-      if (!chunk.ok || chunk.value.nextOffset <= at.nextOffset) {
-        const error = chunk.ok ? 'unexpected end of log' : chunk.error.message;
+      if (!chunk.ok) {
         if (failedAt !== at.nextOffset) {
           logger.error(
             'failed to read coordinator partition; this broker cannot load the coordinator until a later read succeeds',
-            { ...partition.topicPartition, error },
+            { ...partition.topicPartition, error: chunk.error.message },
           );
         }
         // A follower tries again when the high watermark advances. A leader waits, for example for a repair.
@@ -138,7 +138,11 @@ export class StandbyImage<Image> {
         await sleep(timers, RETRY_MS);
         continue;
       }
-      const { entries, nextOffset } = chunk.value;
+      const { entries } = chunk.value;
+      const isAtEnd = chunk.value.nextOffset <= range.from;
+      // A follower's high watermark can be inside a batch. A leader's log can end in an offset gap, after a truncation.
+      if (isAtEnd && turn.isReplaying) return undefined;
+      const nextOffset = isAtEnd ? range.upTo : chunk.value.nextOffset;
       at = { image: replay(at.image, entries), ...positionBefore(partition.log, nextOffset) };
       if (nextOffset <= partition.highWatermark) this.#current = at;
       // Yield, so that a long log does not block other work.
