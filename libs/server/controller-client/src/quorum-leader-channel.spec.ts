@@ -50,7 +50,7 @@ function setUp() {
     const response = await time.resolve(requested, timeoutMs + 100);
     return response.ok ? response.value.error : response.error.code;
   };
-  return { ...time, network, fixture, serve, send };
+  return { ...time, time, network, fixture, serve, send, channel };
 }
 
 it('follows the leader hint of a controller that is not the leader', async () => {
@@ -59,6 +59,18 @@ it('follows the leader hint of a controller that is not the leader', async () =>
   fixture.leaderId = 3;
   expect(await send('lookup')).toBe('NONE');
   expect(fixture.calls).toEqual([1, 3]);
+});
+
+it('speaks of the quorum, not of a partition, if no controller is the leader', async () => {
+  const { serve, channel, time } = setUp();
+  [1, 2].forEach(serve);
+  const response = await time.resolve(
+    channel.send(rpc, { type: 'describeQuorum' }, { kind: 'lookup', timeoutMs: 100 }),
+    200,
+  );
+  expect(response).toEqual(
+    failure('LEADER_NOT_AVAILABLE', 'controller controller-2:9093 is not the leader of the quorum'),
+  );
 });
 
 it("returns the leader's error unchanged", async () => {

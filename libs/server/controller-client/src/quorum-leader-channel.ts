@@ -201,7 +201,10 @@ function classifyResponse<Request, Response extends RaftResponseBase>(
   const { error, leaderEndpoint } = response;
   const isPassedOn = FORWARDED.has(error) || (kind === 'read' && error === 'REQUEST_TIMED_OUT');
   if (!isPassedOn) return { response: success(response) };
-  const problem = failure('LEADER_NOT_AVAILABLE', `${peer}: ${error}: ${errorInfo(error).text}`).error;
+  // Kafka's text for this error is about a broker and a partition.
+  const detail =
+    error === 'NOT_LEADER_OR_FOLLOWER' ? ' is not the leader of the quorum' : `: ${error}: ${errorInfo(error).text}`;
+  const problem = failure('LEADER_NOT_AVAILABLE', `${peer}${detail}`).error;
   return { problem, ...(leaderEndpoint === undefined ? {} : { hint: leaderEndpoint }) };
 }
 
