@@ -43,6 +43,10 @@ describe('the quorum', () => {
     expect(codes(await health({ observerLagsMs: { 104: 0, 103: 60_000 }, nodes: { 103: {} } }))).toEqual([]);
   });
 
+  it('does not lack a voter that has just observed with a temporary directory id', async () => {
+    expect(codes(await health({ observerLagsMs: { 103: 2000 }, nodes: { 103: {} } }))).toEqual([]);
+  });
+
   it('expects the old disk of a controller', async () => {
     const found = await health({ voterLagsMs: [0, 0, 11_000], observerLagsMs: { 103: 0 }, nodes: { 103: {} } });
     expect(codes(found)).toEqual(['CONTROLLER_NOT_VOTER', 'CONTROLLER_BEHIND < CONTROLLER_NOT_VOTER']);

@@ -23,8 +23,12 @@ export function voterFindings(
   );
   const controllerIds = nodes.flatMap(({ nodeId, roles }) => (roles.includes('controller') ? [nodeId] : []));
   // The leader remembers an observer for minutes, also one with the directory id of a disk that has been replaced since.
+  // A voter also observes under a temporary directory id, until its first start or a repair is complete.
   const observing = observers.filter(
-    ({ replica, lastFetchTimestamp }) => controllerIds.includes(replica.id) && nowMs - lastFetchTimestamp <= BEHIND_MS,
+    ({ replica: { id }, lastFetchTimestamp }) =>
+      controllerIds.includes(id) &&
+      nowMs - lastFetchTimestamp <= BEHIND_MS &&
+      !voters.some((voter) => voter.replica.id === id && voter.lastFetchTimestamp > lastFetchTimestamp),
   );
   return [
     ...behindFindings(idsOf(behind), voters.length),
