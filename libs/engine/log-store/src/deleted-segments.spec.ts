@@ -1,11 +1,15 @@
+import { producerId } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import { createMemoryDisk, createRecordingLogger, createSeededRandom, type MemoryDisk } from '@milena/platform/testing';
+import { encodeTransactionMarker } from '@milena/record-batch';
 import type { LogDirectory } from './directory/log-directory';
+import { awaitFetch } from './fetch-records';
 import type { CopySource } from './integrity/fetch-copy';
 import type { PartitionLog } from './partition-log';
 import { compact, later, recordsOf, TableWriter, type Row } from './testing/keyed-log';
 import {
   at,
+  batch,
   contents,
   DIR,
   logName,
@@ -138,6 +142,72 @@ describe('the place of a deleted segment', () => {
     const discarded = await victim.log.integrity.discardCorrupt(at(2), { sources: [], validateOnly: false, pause });
     expect(valueOf(discarded)).toMatchObject([{ lost: [{ from: 2, upTo: 4 }], reason: 'segment file was deleted' }]);
     expect(rangesOf(await restartWithout(victim, []))).toEqual([]);
+  });
+});
+
+describe('a segment that is deleted with its transaction index', () => {
+  const allFiles = (base: number): string => logName(base).slice(0, -'log'.length);
+  const request = { isCompacted: false, highWatermark: at(5), pause };
+  const ABORTED = { value: { abortedTransactions: [{ firstOffset: 1, lastOffset: 2 }] } };
+
+  /** Offset 0 is in no transaction. The one at offset 1 ends in the next segment, and another commits after that. */
+  async function transactional(outcome: 'commit' | 'abort'): Promise<Replica> {
+    const replica = await start(createMemoryDisk({ clock: { wallMs: () => NOW } }));
+    const { log } = replica;
+    const producer = { producerId: producerId(1), producerEpoch: 0 };
+    valueOf(log.appendAsLeader(batch(1), 0));
+    for (const [baseSequence, each] of [outcome, 'commit' as const].entries()) {
+      valueOf(log.appendAsLeader(batch(1, { ...producer, baseSequence, isTransactional: true }), 0));
+      log.roll();
+      const marker = encodeTransactionMarker({ ...producer, outcome: each, coordinatorEpoch: 0, timestamp: NOW });
+      valueOf(log.appendAsLeader(marker, 0));
+      log.roll();
+    }
+    await log.flush();
+    return replica;
+  }
+
+  const readCommitted = ({ log }: Replica, from: number) =>
+    awaitFetch(
+      log.fetch({ from: at(from), upTo: at(from + 1), maxBytes: 1000, minOneBatch: true, listsAborted: true }),
+    );
+  const discard = ({ log }: Replica, base: number) =>
+    log.integrity.discardCorrupt(at(base), { sources: [], validateOnly: false, pause });
+
+  it('does not make the records that it aborted look committed, before or after the repair', async () => {
+    const found = await restartWithout(await transactional('abort'), [allFiles(2)]);
+    expect(await readCommitted(found, 1)).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });
+    const victim = await restartWithout(found, []);
+    await repair(victim, await transactional('abort'));
+    expect(await readCommitted(victim, 1)).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });
+    valueOf(await victim.log.integrity.rebuildDerivedState(request));
+    expect(await readCommitted(victim, 1)).toMatchObject(ABORTED);
+  });
+
+  it('does not hold back records that are in no transaction', async () => {
+    const victim = await restartWithout(await transactional('abort'), [allFiles(2)]);
+    expect(await readCommitted(victim, 0)).toMatchObject({ value: { nextOffset: 1, abortedTransactions: [] } });
+  });
+
+  it('is discarded across a transaction only after an operator has accepted the empty index', async () => {
+    const victim = await restartWithout(await transactional('abort'), [allFiles(2)]);
+    const checksum = `${allFiles(2)}txncrc`;
+    expect(await discard(victim, 2)).toMatchObject({ error: { message: expect.stringContaining(checksum) } });
+    expect((await discard(await restartWithout(victim, [checksum]), 2)).ok).toBe(true);
+  });
+
+  it('is discarded at once if no transaction reaches into it', async () => {
+    const victim = await restartWithout(await transactional('abort'), [allFiles(3)]);
+    valueOf(await discard(victim, 3));
+    valueOf(await victim.log.integrity.rebuildDerivedState(request));
+    expect(await readCommitted(victim, 1)).toMatchObject(ABORTED);
+    const plain = await restartWithout(await written(), [allFiles(2), allFiles(4)]);
+    for (const base of [4, 2]) valueOf(await discard(plain, base));
+  });
+
+  it('has aborted nothing if it has retained its other indexes', async () => {
+    const victim = await restartWithout(await transactional('commit'), [logName(2)]);
+    expect(await readCommitted(victim, 1)).toMatchObject({ value: { nextOffset: 2, abortedTransactions: [] } });
   });
 });
 

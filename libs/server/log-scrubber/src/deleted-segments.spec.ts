@@ -1,4 +1,4 @@
-import { TOPIC, replicaOn } from '@milena/replica-manager/testing';
+import { TOPIC, endTransaction, replicaOn, writeInTransaction } from '@milena/replica-manager/testing';
 import { ScrubberFixture } from './testing/scrubber-fixture';
 
 const DIR = `/data/${TOPIC.name}-0`;
@@ -76,5 +76,38 @@ describe.each([
     expect((await fixture.fetched(1, base)).error).toBe('KAFKA_STORAGE_ERROR');
     await fixture.time.advance(5000);
     await expectRestored(fixture);
+  });
+});
+
+describe('deleting the files of the segment with an abort marker under a running broker', () => {
+  async function withoutMarker(filesMax?: number): Promise<ScrubberFixture> {
+    const fixture = await cluster([1], filesMax);
+    await writeInTransaction(fixture, 'aborted', 0);
+    await endTransaction(fixture, 'abort');
+    for (const value of VALUES) {
+      await fixture.produced(1, [value]);
+      await fixture.time.advance(200);
+    }
+    deleteSegment(fixture, VALUES.length + 1, '');
+    await fixture.time.advance(301_000);
+    return fixture;
+  }
+
+  async function fetchAborted(fixture: ScrubberFixture) {
+    const response = fixture.fetch(1, VALUES.length, { maxWaitMs: 500, isCommitted: true });
+    await fixture.time.advance(1000);
+    return response.outcome;
+  }
+
+  test('is undone from the open file, with the transaction index and its checksum', async () => {
+    const fixture = await withoutMarker();
+    expect(await fetchAborted(fixture)).toMatchObject({ abortedTransactions: [{ firstOffset: VALUES.length }] });
+    expect(fixture.disk(1).list(DIR)).toContainEqual(expect.stringMatching(/\.txncrc$/));
+  });
+
+  test('does not make the aborted record look committed if the file was closed', async () => {
+    const fixture = await withoutMarker(4);
+    expect(await fetchAborted(fixture)).toMatchObject({ error: 'KAFKA_STORAGE_ERROR' });
+    expect(fixture.broker(1).server.scrubber.corruptRanges()).toMatchObject([{ state: 'unrepairable' }]);
   });
 });

@@ -1,10 +1,10 @@
 import { success, type Offset, type Result } from '@milena/model';
-import { readBatchExtent, readBatchHeader } from '@milena/record-batch';
+import { batchesOf, readBatchExtent, readBatchHeader } from '@milena/record-batch';
 import type { LogState } from '../log-state';
 import type { FetchedRecords, LogFetch, LogRead, LogReadResult } from '../partition-log-types';
 import { rangeError } from '../query-log';
 import { LazyRecords } from './lazy-records';
-import type { AbortedTransaction } from '../segments/transaction-index';
+import { CorruptTransactionIndex, type AbortedTransaction } from '../segments/transaction-index';
 import { findBoundary } from './find-boundary';
 import { readVerified, type SegmentView } from './read-verified';
 import type { BatchBoundary } from '../segments/batch-boundary';
@@ -74,7 +74,7 @@ export function fetchAsync(log: LogState, read: LogFetch): Promise<Result<Fetche
     if (found.value === undefined) return success({ records: EMPTY, nextOffset: read.from });
     const { view, start, records, nextOffset: upTo } = found.value;
     // In the same attempt as the records, because compaction drops aborted records together with their index entries.
-    const aborted = read.listsAborted === true && { abortedTransactions: await findAborted(log, read.from, upTo) };
+    const aborted = read.listsAborted === true && { abortedTransactions: await abortedIn(log, read.from, found.value) };
     const fetched = { records, nextOffset: upTo, ...aborted };
     if (taken === undefined) return success(fetched);
     const held = taken.hold(records);
@@ -85,6 +85,21 @@ export function fetchAsync(log: LogState, read: LogFetch): Promise<Result<Fetche
     buffers.release(held);
     return success({ ...fetched, records: Buffer.from(records) });
   });
+}
+
+/** Like `findAborted`, but a corrupt transaction index does not hold back records that are in no transaction. */
+async function abortedIn(
+  log: LogState,
+  from: Offset,
+  { records, nextOffset }: LogReadResult,
+): Promise<readonly AbortedTransaction[]> {
+  try {
+    return await findAborted(log, from, nextOffset);
+  } catch (error) {
+    if (!(error instanceof CorruptTransactionIndex)) throw error;
+    for (const { header } of batchesOf(records)) if (header.isTransactional) throw error;
+    return [];
+  }
 }
 
 /** Lists the aborted transactions with records in [from, upTo) off the event loop. Rejects with DiskError or MalformedInput. */

@@ -2,7 +2,7 @@ import { DiskError } from '@milena/platform';
 import type { LogState } from '../log-state';
 import { LogSegment } from '../segments/log-segment';
 import { createPlaceholder } from '../segments/placeholder';
-import { segmentFileName } from '../segments/segment-files';
+import { segmentFileName, type SegmentFileKind } from '../segments/segment-files';
 import { failLogOnError } from '../truncate-log';
 import { rewriteSegment } from './rewrite-segment';
 import type { SegmentReader } from './segment-reader';
@@ -38,11 +38,14 @@ export async function restoreSegmentFile(reader: SegmentReader, { names }: Delet
   await log.staleState.lowerTo(baseOffset);
   const isOpen = await isReadable(segment);
   reader.check();
+  const removeIfDeleted = (kind: SegmentFileKind): void => {
+    if (!names.has(segmentFileName(baseOffset, kind))) disk.removeFile(`${dir}/${segmentFileName(baseOffset, kind)}`);
+  };
   // The queue's disk still lists the files that were deleted with the log file, and the rebuild of the state would open them.
-  for (const name of [segmentFileName(baseOffset, 'txnindex'), segmentFileName(baseOffset, 'snapshot')])
-    if (!names.has(name)) disk.removeFile(`${dir}/${name}`);
+  for (const kind of ['txnindex', 'txncrc', 'snapshot'] as const) removeIfDeleted(kind);
   if (isOpen) return rewriteSegment(reader, [], []);
   failLogOnError(log, () => {
+    removeIfDeleted('index');
     createPlaceholder(
       log.options,
       baseOffset,

@@ -1,10 +1,14 @@
-import { maxOffset, minOffset, type Offset, type ProducerId } from '@milena/model';
+import { MalformedInput } from '@milena/bytes';
+import { maxOffset, minOffset, type Offset } from '@milena/model';
+import { findAborted } from '../disk-reads/read-batches';
 import type { LogState } from '../log-state';
+import { segmentFileName } from '../segments/segment-files';
+import { CorruptTransactionIndex } from '../segments/transaction-index';
 import { fetchCopy, ownCopy, type CopySource } from './fetch-copy';
-import { findLostCommits, type LostCommits } from './lost-commits';
+import { findLostCommits, hasOpenTransaction, type LostCommits } from './lost-commits';
 import { replaceBatches, type Replacement } from './rewrite-segment';
 import { ScanInterrupted, type Pause, type SegmentReader } from './segment-reader';
-import { standInFor, type OffsetRange } from './stand-in';
+import { standInFor, type OffsetRange, type Outcomes } from './stand-in';
 import { walkSegment } from './walk-segment';
 
 /** Maximum number of ranges of a segment that one call handles. */
@@ -44,17 +48,26 @@ export async function discardCorrupt(
   };
   const copySources = [...request.sources, ownCopy(reader)];
   let lostCommits: LostCommits | undefined;
-  const mayHaveCommitted = async (from: Offset): Promise<readonly ProducerId[]> => {
-    if (request.validateOnly) return [];
-    lostCommits ??= await findLostCommits(reader, request.pause);
-    return lostCommits.get(from) ?? [];
+  const findOutcomes = async ({ from }: OffsetRange, lost: OffsetRange): Promise<Outcomes> => {
+    try {
+      const aborted = await findAborted(reader.log, lost.from, lost.upTo);
+      if (!request.validateOnly) lostCommits ??= await findLostCommits(reader, request.pause);
+      return { aborted, mayHaveCommitted: lostCommits?.get(from) ?? [] };
+    } catch (error) {
+      if (!(error instanceof CorruptTransactionIndex)) throw error;
+      // A transaction may begin in the copy that comes before the lost offsets.
+      const followsCopy = lost.from > maxOffset(from, reader.log.logStartOffset);
+      if (followsCopy || (await hasOpenTransaction(reader, from, request.pause)))
+        throw unknownOutcome(reader.log, error);
+      return { aborted: [], mayHaveCommitted: [] };
+    }
   };
   for await (const range of walkSegment(reader)) {
     if ('header' in range) continue;
     const { position, bytes, from, upTo, reason } = range;
     const lost = await lostOffsets(reader.log, range, copySources);
     for (const each of lost) {
-      const records = await standInFor(reader, { range, lost: each }, () => mayHaveCommitted(from));
+      const records = await standInFor(reader, { range, lost: each }, () => findOutcomes(range, each));
       standIns.set(each.from, { records, nextOffset: each.upTo });
     }
     replacements.push({ position, bytes, wanted: { from, upTo, accepts: () => true } });
@@ -70,6 +83,14 @@ export async function discardCorrupt(
   }
   if (!request.validateOnly && replacements.length > 0) await replaceBatches(reader, replacements, sources);
   return discarded;
+}
+
+function unknownOutcome({ options }: LogState, { baseOffset }: CorruptTransactionIndex): MalformedInput {
+  return new MalformedInput(
+    `the transaction index of segment ${baseOffset} is corrupt or lost, so the outcome of a transaction is unknown; ` +
+      'to continue although aborted records may then count as committed, stop the broker, ' +
+      `delete ${options.dir}/${segmentFileName(baseOffset, 'txncrc')}, and start the broker`,
+  );
 }
 
 /** Returns the parts of a corrupt range that no source has. */

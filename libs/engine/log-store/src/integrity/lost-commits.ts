@@ -14,10 +14,7 @@ export type LostCommits = ReadonlyMap<Offset, readonly ProducerId[]>;
  * is known. Rejects with ScanInterrupted or DiskError.
  */
 export async function findLostCommits({ log, segment }: SegmentReader, pause: Pause): Promise<LostCommits> {
-  const snapshot = log.snapshots.loadNewest(log.segments.first.baseOffset, segment.baseOffset);
-  const open = new Set(
-    snapshot.entries.filter((each) => each.currentTxnFirstOffset >= 0).map((each) => each.producerId),
-  );
+  const { from: start, open } = openAtSnapshot({ log, segment });
   /** For each producer, the ranges that its open transaction spans. */
   const spanned = new Map<ProducerId, Offset[]>();
   const found = new Map<Offset, ProducerId[]>();
@@ -27,7 +24,7 @@ export async function findLostCommits({ log, segment }: SegmentReader, pause: Pa
     spanned.delete(producerId);
     open.delete(producerId);
   };
-  for (const each of log.segments.from(snapshot.offset)) {
+  for (const each of log.segments.from(start)) {
     if (each.baseOffset > segment.baseOffset && spanned.size === 0) break;
     const reader = new SegmentReader(log, each, pause);
     let mayBeSkipped = false;
@@ -48,6 +45,29 @@ export async function findLostCommits({ log, segment }: SegmentReader, pause: Pa
   }
   for (const producerId of [...spanned.keys()]) end(producerId, { isCommitted: false });
   return found;
+}
+
+/** Whether a transaction with intact records may be open at offset `at` of a segment. Reads no transaction index. */
+export async function hasOpenTransaction(reader: SegmentReader, at: Offset, pause: Pause): Promise<boolean> {
+  const { log } = reader;
+  const { from, open } = openAtSnapshot(reader);
+  for (const segment of log.segments.from(from).filter(({ baseOffset }) => baseOffset < at)) {
+    for await (const part of walkSegment(new SegmentReader(log, segment, pause))) {
+      if (!('header' in part)) continue;
+      const { baseOffset, producerId, isControl, isTransactional } = part.header;
+      if (baseOffset >= at) break;
+      if (isControl) open.delete(producerId);
+      else if (isTransactional) open.add(producerId);
+    }
+  }
+  return open.size > 0;
+}
+
+/** Returns the offset of the last producer snapshot before a segment, and the producers with an open transaction there. */
+function openAtSnapshot({ log, segment }: Pick<SegmentReader, 'log' | 'segment'>) {
+  const { offset, entries } = log.snapshots.loadNewest(log.segments.first.baseOffset, segment.baseOffset);
+  const open = entries.filter((each) => each.currentTxnFirstOffset >= 0).map((each) => each.producerId);
+  return { from: offset, open: new Set(open) };
 }
 
 /** Whether a range is one batch with a valid header. At any other range, a start skips the rest of the segment. */

@@ -19,8 +19,8 @@ import {
   type TransactionMarker,
 } from '@milena/record-batch';
 import { firstSequence, type ProducerBatch, type ProducerEntry } from '@milena/replication';
-import { findAborted } from '../disk-reads/read-batches';
 import type { LogState } from '../log-state';
+import type { AbortedTransaction } from '../segments/transaction-index';
 import type { CorruptRange } from './corrupt-range';
 import type { SegmentReader } from './segment-reader';
 
@@ -32,6 +32,13 @@ export interface OffsetRange {
   readonly upTo: Offset;
 }
 
+/** What is known about the transactions that reach into lost offsets. */
+export interface Outcomes {
+  readonly aborted: readonly AbortedTransaction[];
+  /** The producers that get a commit marker if their transaction is neither aborted nor still open. */
+  readonly mayHaveCommitted: readonly ProducerId[];
+}
+
 /**
  * Encodes what takes the place of lost offsets, so that every replica derives the right producer state from the log:
  *
@@ -39,12 +46,12 @@ export interface OffsetRange {
  * - an empty batch for each producer whose last batch is lost, which preserves its sequence number as compaction does;
  * - an empty batch at the last offset, so that readers and followers get past the gap even at the end of the log.
  *
- * `mayHaveCommitted` finds the producers that get a commit marker if their transaction is neither aborted nor still open.
+ * `findOutcomes` is called unless a flipped bit explains the loss.
  */
 export async function standInFor(
   reader: SegmentReader,
   { range, lost }: { readonly range: CorruptRange; readonly lost: OffsetRange },
-  mayHaveCommitted: () => Promise<readonly ProducerId[]>,
+  findOutcomes: () => Promise<Outcomes>,
 ): Promise<Buffer> {
   const { log } = reader;
   const stored = lost.from === range.from ? await markerSizedStart(reader, range) : undefined;
@@ -54,8 +61,7 @@ export async function standInFor(
     stampBatch(restored, { baseOffset: lost.from, partitionLeaderEpoch: log.epochs.epochAt(lost.from) });
     return restored;
   }
-  const aborted = await findAborted(log, lost.from, lost.upTo);
-  const candidates = await mayHaveCommitted();
+  const { aborted, mayHaveCommitted } = await findOutcomes();
   const markerOwner = stored && ownerOfCorruptMarker(log, stored);
   const batches = new Map<Offset, Buffer>();
   const taken = new Set<number>();
@@ -76,7 +82,7 @@ export async function standInFor(
     if (last === undefined || last.lastOffset >= lost.upTo || last.lastOffset - last.offsetDelta < lost.from) continue;
     place(addOffset(last.lastOffset, -last.offsetDelta), emptyBatchOf(producer, last));
   }
-  const ended = candidates.filter((id) => !isOpenAt(log.producers.entry(id), lost.from));
+  const ended = mayHaveCommitted.filter((id) => !isOpenAt(log.producers.entry(id), lost.from));
   let free = lost.from;
   for (const id of new Set(markerOwner === undefined ? ended : [markerOwner, ...ended])) {
     while (taken.has(free)) free = addOffset(free, 1);

@@ -1,10 +1,10 @@
 // A placeholder is the log file that takes the place of a deleted one. It is not a valid batch, so its segment is one corrupt
 // range: reads fail there, the log start offset stays, and the scrubber repairs it from other replicas.
 import type { Offset } from '@milena/model';
-import type { DiskFile } from '@milena/platform';
+import type { Disk, DiskFile } from '@milena/platform';
 import { BATCH_HEADER_BYTES } from '@milena/record-batch';
 import type { PartitionLogOptions } from '../partition-log-types';
-import { segmentFileName } from './segment-files';
+import { segmentFileName, type SegmentFileKind } from './segment-files';
 
 /** No interrupted append leaves this many zeros and nothing else: it is less than a batch, but includes the magic. */
 const PLACEHOLDER_BYTES = BATCH_HEADER_BYTES - 1;
@@ -21,17 +21,26 @@ export function createPlaceholder(
   base: Offset,
   modifiedMs: number,
 ): void {
-  const path = `${dir}/${segmentFileName(base, 'log')}`;
-  for (const kind of ['index', 'timeindex'] as const) disk.removeFile(`${dir}/${segmentFileName(base, kind)}`);
+  const pathOf = (kind: SegmentFileKind): string => `${dir}/${segmentFileName(base, kind)}`;
+  const path = pathOf('log');
+  // Every closed segment has an offset index. If that was deleted too, the lack of a transaction index proves nothing.
+  const mayLackAborts = (['index', 'txnindex', 'txncrc'] as const).every((kind) => !disk.exists(pathOf(kind)));
+  // An incomplete checksum makes the transaction index count as corrupt.
+  if (mayLackAborts) createSparseFile(disk, pathOf('txncrc'), 1);
+  for (const kind of ['index', 'timeindex'] as const) disk.removeFile(pathOf(kind));
   // A crash must not leave an empty log file, which would pass for an offset gap.
-  const file = disk.open(`${path}.tmp`, { create: true });
+  createSparseFile(disk, `${path}.tmp`, PLACEHOLDER_BYTES);
+  disk.setModifiedMs(`${path}.tmp`, modifiedMs);
+  disk.rename(`${path}.tmp`, path);
+}
+
+function createSparseFile(disk: Disk, path: string, bytes: number): void {
+  const file = disk.open(path, { create: true });
   try {
-    file.truncate(PLACEHOLDER_BYTES);
+    file.truncate(bytes);
   } finally {
     file.close();
   }
-  disk.setModifiedMs(`${path}.tmp`, modifiedMs);
-  disk.rename(`${path}.tmp`, path);
 }
 
 /** Whether a log file is a placeholder. Throws DiskError. */

@@ -110,7 +110,7 @@ export class TransactionIndex {
   #isCorrupt = false;
   /** Whether a read has failed because the file is gone or has a bad sector. */
   #isUnreadable = false;
-  /** The content of the checksum file; undefined if it has none. */
+  /** The content of the checksum file: empty if it is incomplete, and undefined if it has none. */
   #sealed: Buffer | undefined;
 
   /** Reads and verifies the files. An index without a checksum, as Kafka writes it, only has to be plausible. */
@@ -122,7 +122,9 @@ export class TransactionIndex {
     this.file = new IndexFile(disk, pathOf('txnindex'), ENTRY_BYTES);
     this.checksumFile = new IndexFile(disk, pathOf('txncrc'), CHECKSUM_BYTES);
     try {
-      if (this.checksumFile.entryCount > 0) this.#sealed = Buffer.from(this.checksumFile.read(0));
+      const { checksumFile } = this;
+      if (checksumFile.entryCount > 0) this.#sealed = Buffer.from(checksumFile.read(0));
+      else if (!checksumFile.hasOnlyCompleteEntries()) this.#sealed = Buffer.alloc(0);
       this.#isCorrupt = !this.#load() || this.#sealed?.equals(this.#checksum()) === false;
     } catch (error) {
       this.#readFailed(error);
@@ -172,11 +174,14 @@ export class TransactionIndex {
     this.#sealed = checksum;
   }
 
-  /** Continues with what `former` knows about the same files. */
+  /** Continues with what `former` knows about the same files, and restores a deleted checksum file. Throws DiskError. */
   takeOver(former: TransactionIndex): void {
     this.#blocks = [...former.#blocks];
     this.#isCorrupt = former.#isCorrupt;
     this.#sealed = former.#sealed;
+    if (this.checksumFile.entryCount > 0) return;
+    this.#sealed = undefined;
+    this.seal();
   }
 
   /** Whether the start or a truncation has found the index corrupt, and it has not been rebuilt since. */
