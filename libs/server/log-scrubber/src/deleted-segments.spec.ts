@@ -1,3 +1,4 @@
+import { offset } from '@milena/model';
 import { TOPIC, endTransaction, replicaOn, writeInTransaction } from '@milena/replica-manager/testing';
 import { ScrubberFixture } from './testing/scrubber-fixture';
 
@@ -67,6 +68,19 @@ describe.each([
     const fixture = await cluster([1]);
     deleteSegment(fixture, base, extension);
     await fixture.time.advance(301_000);
+    await expectRestored(fixture);
+  });
+
+  test.each([1, 3])('under a running broker is reported and undone by a verification of segment %i', async (base) => {
+    const fixture = await cluster([1]);
+    deleteSegment(fixture, base, extension);
+    const request = { topicId: replicaOn(fixture, 1).topicId, partition: 0, startOffset: offset(base) };
+    const verified = () => fixture.time.resolve(fixture.broker(1).server.scrubber.readChecksums(request), 1000);
+    expect(await verified()).toMatchObject({
+      value: { corruptRanges: [{ startOffset: base, endOffset: base + 1, reason: 'segment file was deleted' }] },
+    });
+    await fixture.time.advance(1000);
+    expect(await verified()).toMatchObject({ value: { corruptRanges: [] } });
     await expectRestored(fixture);
   });
 

@@ -1,5 +1,6 @@
 import { maxOffset, minOffset, type Offset } from '@milena/model';
 import { deleteHorizonOf, type BatchHeader } from '@milena/record-batch';
+import { FILE_DELETED } from '../segments/placeholder';
 import type { CorruptRange } from './corrupt-range';
 import { startBefore } from './read-copy';
 import type { SegmentReader } from './segment-reader';
@@ -50,6 +51,13 @@ export async function checkPart(reader: SegmentReader, from: Offset, upTo: Offse
   }
   const segmentBaseOffset = reader.segment.baseOffset;
   return { segmentBaseOffset, upTo: maxOffset(from, minOffset(end, upTo)), bytes, batches, corruptRanges };
+}
+
+/** Reports the offsets in [from, upTo) of a segment whose log file was deleted as one corrupt range. */
+export function deletedPart({ segment, size, end }: SegmentReader, from: Offset, upTo: Offset): CheckedPart {
+  const part = { segmentBaseOffset: segment.baseOffset, upTo: maxOffset(from, minOffset(end, upTo)) };
+  const range = { ...part, position: 0, bytes: size, from, reason: FILE_DELETED };
+  return { ...part, bytes: 0, batches: [], corruptRanges: [range] };
 }
 
 function checksumOf(header: BatchHeader): BatchChecksum {

@@ -1,11 +1,11 @@
 import { MalformedInput } from '@milena/bytes';
-import { failure, success, type Offset, type Result } from '@milena/model';
+import { failure, maxOffset, success, type Offset, type Result } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import { localLogStartOffset } from '../log-start';
 import type { LogState } from '../log-state';
 import { rollLog } from '../roll-log';
 import type { LogSegment } from '../segments/log-segment';
-import { checkPart, type CheckedPart } from './check-part';
+import { checkPart, deletedPart, type CheckedPart } from './check-part';
 import type { CorruptRange } from './corrupt-range';
 import { findDeletedSegments, restoreSegmentFile } from './deleted-segments';
 import { discardCorrupt, type DiscardedRange, type DiscardRequest } from './discard-corrupt';
@@ -103,7 +103,14 @@ export class LogIntegrity {
 
   /** Checks a few megabytes from `from` on, below `upTo`. Unlike `scan`, it records nothing. */
   checkPart(from: Offset, upTo: Offset, pause: Pause): Promise<Result<CheckedPart>> {
-    return this.#onSegment(from, (segment) => checkPart(new SegmentReader(this.log, segment, pause), from, upTo));
+    return this.#onSegment(from, async (segment) => {
+      const isFirstPart = from <= maxOffset(segment.baseOffset, localLogStartOffset(this.log));
+      const reader = new SegmentReader(this.log, segment, pause);
+      // An open descriptor still reads a deleted file, whose records the next stop would lose.
+      const isDeleted = isFirstPart && (await findDeletedSegments(this.log)).segments.includes(segment);
+      reader.check();
+      return isDeleted ? deletedPart(reader, from, upTo) : checkPart(reader, from, upTo);
+    });
   }
 
   /**
