@@ -58,6 +58,7 @@ export function createBrokerShares(options: BrokerSharesOptions): BrokerShares &
     start: () => states.start(),
     apply: (delta) => states.apply(delta),
     close() {
+      partitions.close();
       peers.close();
       return states.stop();
     },

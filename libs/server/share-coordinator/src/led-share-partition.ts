@@ -22,8 +22,11 @@ export interface LedSharePartitionOptions {
   readonly key: SharePartitionId;
   readonly partition: Partition;
   readonly states: Persister;
-  /** Called with rejected and exhausted records. They are persisted as archived after it resolves. */
-  readonly onGivenUp: (givenUp: readonly UndeliverableRecords[]) => Promise<void>;
+  /**
+   * Called with rejected and exhausted records. They are persisted as archived after it resolves, unless `closed` has
+   * aborted by then.
+   */
+  readonly onGivenUp: (givenUp: readonly UndeliverableRecords[], closed: AbortSignal) => Promise<void>;
   readonly settings: () => ShareRecordSettings;
   /** Resolves `share.auto.offset.reset` to the start offset for a group that is new to the partition. */
   readonly firstOffset: (partition: Partition, beginsAt: ShareRecordSettings['beginsAt']) => Promise<Result<number>>;
@@ -62,7 +65,7 @@ export class LedSharePartition {
   #writing: Promise<ErrorName> | undefined;
   #nextWrite: Promise<ErrorName> | undefined;
   readonly #writeRetry: BackgroundTask;
-  #isClosed = false;
+  readonly #closing = new AbortController();
 
   constructor(private readonly options: LedSharePartitionOptions) {
     const { clock, timers } = options.platform;
@@ -89,7 +92,7 @@ export class LedSharePartition {
     const isNew = startOffset < 0;
     const begins = isNew ? await firstOffset(partition, settings().beginsAt) : success(startOffset);
     if (!begins.ok) return begins.error.code;
-    if (this.#isClosed) return 'NOT_LEADER_OR_FOLLOWER';
+    if (this.#closing.signal.aborted) return 'NOT_LEADER_OR_FOLLOWER';
     this.#stateEpoch = stateEpoch;
     const shared = new SharePartition({
       startOffset: begins.value,
@@ -168,7 +171,7 @@ export class LedSharePartition {
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.#closing.abort();
     this.#timer.close();
     this.#writeRetry.close();
     this.#reader.close();
@@ -181,7 +184,7 @@ export class LedSharePartition {
   }
 
   #serve(shared: SharePartition): ErrorName {
-    if (this.#isClosed) return 'NOT_LEADER_OR_FOLLOWER';
+    if (this.#closing.signal.aborted) return 'NOT_LEADER_OR_FOLLOWER';
     this.#shared = shared;
     this.options.onFree();
     return 'NONE';
@@ -224,7 +227,10 @@ export class LedSharePartition {
     const { states, key, onGivenUp, onFree, onOutdated } = this.options;
     if (shared === undefined) return 'NOT_LEADER_OR_FOLLOWER';
     const { write, progress, givenUp } = shared.beginWrite();
-    if (givenUp.length > 0) await onGivenUp(givenUp);
+    if (givenUp.length > 0) {
+      await onGivenUp(givenUp, this.#closing.signal);
+      if (this.#closing.signal.aborted) return 'NOT_LEADER_OR_FOLLOWER';
+    }
     const state = { ...progress, batches: stateBatchesToWire(progress.batches), stateEpoch: this.#stateEpoch };
     const error = await states.write({ key, ...state, leaderEpoch: this.#leaderEpoch });
     shared.endWrite(write, error === 'NONE');

@@ -20,11 +20,12 @@ export interface SharePartitionManagerOptions {
   readonly image: () => MetadataImage;
   readonly configs: GroupConfigs;
   readonly states: Persister;
-  /** Called with a group's rejected and exhausted records. They are persisted as archived after it resolves. */
+  /** Called with a group's rejected and exhausted records; see `LedSharePartitionOptions.onGivenUp`. */
   readonly onGivenUp: (
     groupId: string,
     partition: Partition,
     givenUp: readonly UndeliverableRecords[],
+    closed: AbortSignal,
   ) => Promise<void>;
   readonly replicas: () => Pick<ReplicaManager, 'listOffsets'>;
 }
@@ -88,6 +89,11 @@ export class SharePartitionManager implements PartitionObserver {
     for (const [groupId, shared] of this.#shared.get(partition) ?? []) this.#unload(partition, groupId, shared);
   }
 
+  /** Unloads all share partitions, which ends their retries. */
+  close(): void {
+    for (const partition of this.#led.values()) this.removed(partition);
+  }
+
   #load(key: SharePartitionId, partition: Partition, groups: Map<string, SharePartitionEntry>): SharePartitionEntry {
     const { platform, configs, states, onGivenUp } = this.options;
     const waiting = new WaitingMembers();
@@ -97,7 +103,7 @@ export class SharePartitionManager implements PartitionObserver {
       key,
       partition,
       states,
-      onGivenUp: (givenUp) => onGivenUp(key.groupId, partition, givenUp),
+      onGivenUp: (givenUp, closed) => onGivenUp(key.groupId, partition, givenUp, closed),
       settings: () => shareRecordSettings(configs, key.groupId),
       firstOffset: (...where) => this.#firstOffset(...where),
       onFree: () => waiting.wakeNext(),

@@ -104,7 +104,7 @@ const DEAD_LETTER_KEYS = {
     default: 'false',
     scope: 'group',
     update: 'cluster-wide',
-    doc: "Whether this share group's dead-letter queue entries include the key and value of the original record. Their headers always identify the original record.",
+    doc: "Whether this share group's dead-letter queue entries include the key and value of the original record. Their headers always identify the original record. While a disk or the object store fails to return the original, the group's acknowledgements in that partition wait; set false to end the wait. As in Kafka, the entry has no key and no value if the original was deleted, is corrupt on the leader's disk, or is too large for the queue.",
   },
 } as const satisfies KeyTable;
 

@@ -16,23 +16,27 @@ export interface DeadLetterSource {
   readonly groupId: string;
   readonly partition: Partition;
   /** Whether to copy the original key and value. The headers always identify the original record. */
-  readonly copies: boolean;
+  readonly copies: () => boolean;
   readonly compressor: Compressor;
-  /** Called when keys and values cannot be read. Their dead-letter records then have only the headers. */
+  /** Aborts when this broker stops serving the share partition. */
+  readonly closed: AbortSignal;
+  /** Called when records are corrupt or deleted. Their dead-letter records then have only the headers. */
   readonly onUnreadable: (problem: string) => void;
+  /** Called when a disk or the object store fails a read. The read is repeated after the promise resolves. */
+  readonly onStorageError: (problem: string) => Promise<void>;
 }
 
 type Contents = Pick<NewRecord, 'key' | 'value'>;
 
 const NOTHING: Contents = { key: null, value: null };
 
-/** Yields the dead-letter records for an offset range in bounded batches, in Kafka's format. */
+/** Yields the dead-letter records for an offset range in bounded batches, in Kafka's format. Stops early on `closed`. */
 export async function* deadLetterRecords(
   source: DeadLetterSource,
   givenUp: UndeliverableRecords,
 ): AsyncGenerator<readonly NewRecord[]> {
   let next = givenUp.firstOffset;
-  while (next <= givenUp.lastOffset) {
+  while (next <= givenUp.lastOffset && !source.closed.aborted) {
     const { contents, upTo } = (await readContents(source, { from: next, last: givenUp.lastOffset })) ?? {
       upTo: next + LETTERS_MAX,
     };
@@ -40,7 +44,7 @@ export async function* deadLetterRecords(
     const letters: NewRecord[] = [];
     for (; next < end; next += 1)
       letters.push({ ...(contents?.get(next) ?? NOTHING), headers: headers(source, givenUp, next) });
-    yield letters;
+    if (letters.length > 0) yield letters;
   }
 }
 
@@ -78,7 +82,7 @@ interface Wanted {
 
 /** Reads keys and values from an offset on. Returns undefined if copying is disabled or the log is unreadable there. */
 async function readContents(source: DeadLetterSource, wanted: Wanted): Promise<ReadContents | undefined> {
-  if (!source.copies) return undefined;
+  if (!source.copies()) return undefined;
   try {
     return await readBatches(source, wanted);
   } catch (error) {
@@ -89,12 +93,21 @@ async function readContents(source: DeadLetterSource, wanted: Wanted): Promise<R
 }
 
 async function readBatches(
-  { partition, compressor, onUnreadable }: DeadLetterSource,
+  { partition, compressor, onUnreadable, onStorageError }: DeadLetterSource,
   { from, last }: Wanted,
 ): Promise<ReadContents | undefined> {
+  const { logStartOffset } = partition.log;
+  if (from < logStartOffset) {
+    onUnreadable(`the records before offset ${logStartOffset} were deleted`);
+    return { upTo: Math.min(logStartOffset, from + LETTERS_MAX) };
+  }
   const contents = new Map<number, Contents>();
   const range = { from: from as Offset, upTo: partition.log.logEndOffset, maxBytes: READ_BYTES, minOneBatch: true };
   const read = await awaitFetch(partition.log.fetch(range));
+  if (!read.ok && read.error.code === 'KAFKA_STORAGE_ERROR') {
+    await onStorageError(read.error.message);
+    return { upTo: from };
+  }
   if (!read.ok) onUnreadable(read.error.message);
   const batches = read.ok ? [...batchesOf(read.value.records)] : [];
   for (const { bytes, header } of batches) {

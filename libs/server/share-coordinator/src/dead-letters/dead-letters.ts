@@ -10,7 +10,7 @@ import { layeredServerConfig } from '@milena/config-schema';
 import type { GroupConfigs } from '@milena/coordinator-runtime';
 import { SHARE_VERSION_FEATURE, type MetadataImage } from '@milena/metadata';
 import { NO_EPOCH, NO_NODE, timestampMs, ZERO_OFFSET, type ErrorName } from '@milena/model';
-import { RateLimitedWarning, sleep } from '@milena/platform';
+import { pause, RateLimitedWarning, sleep } from '@milena/platform';
 import { encodeBatch, type NewRecord } from '@milena/record-batch';
 import type { Partition } from '@milena/replica-manager';
 import type { UndeliverableRecords } from '@milena/share-partitions';
@@ -23,6 +23,8 @@ const DLQ_FEATURE_LEVEL = 2;
  */
 const WRITE_MS = 5_000;
 const RETRY_MS = 100;
+/** Delay before a read of the original records is repeated after a storage error. */
+const READ_RETRY_MS = 1_000;
 /** The topic config that allows a topic to be used as a dead-letter queue. */
 const DLQ_ENABLE_CONFIG = 'errors.deadletterqueue.group.enable';
 
@@ -38,29 +40,45 @@ export interface DeadLettersOptions extends ControllerCaller {
 /**
  * Writes a share group's rejected and exhausted records to its dead-letter topic (KIP-1191). This happens before they
  * are persisted as archived, so a leader crash in between causes a duplicate, never a loss. As in Kafka, records are
- * archived even if the write fails.
+ * archived even if the write fails. Kafka omits the keys and values that it fails to read; this class waits for them.
  */
 export class DeadLetters {
   readonly #unreadable: RateLimitedWarning;
+  readonly #unavailable: RateLimitedWarning;
 
   constructor(private readonly options: DeadLettersOptions) {
     const { logger, clock } = options.platform;
     const monotonicMs = (): number => clock.monotonicMs();
-    const message = 'failed to read records; writing their dead-letter records without key and value';
-    this.#unreadable = new RateLimitedWarning({ logger, monotonicMs, message, linesMax: 10, intervalMs: 60_000 });
+    const warning = (message: string): RateLimitedWarning =>
+      new RateLimitedWarning({ logger, monotonicMs, message, linesMax: 10, intervalMs: 60_000 });
+    this.#unreadable = warning('failed to read records; writing their dead-letter records without key and value');
+    this.#unavailable = warning('failed to read records for the dead-letter topic; acknowledgements wait for a retry');
   }
 
-  async write(groupId: string, partition: Partition, givenUp: readonly UndeliverableRecords[]): Promise<void> {
+  /** Resolves early, with dead-letter records missing, if `closed` aborts. The records must not be archived then. */
+  async write(
+    groupId: string,
+    partition: Partition,
+    givenUp: readonly UndeliverableRecords[],
+    closed: AbortSignal,
+  ): Promise<void> {
     const { configs, image, platform } = this.options;
     const topic = configs.own(groupId, 'errors.deadletterqueue.topic.name') ?? '';
     if (givenUp.length === 0 || topic === '' || image().featureLevel(SHARE_VERSION_FEATURE) < DLQ_FEATURE_LEVEL) return;
-    const untilMs = platform.clock.monotonicMs() + WRITE_MS;
-    const copies = configs.own(groupId, 'errors.deadletterqueue.copy.record.enable') === 'true';
-    const onUnreadable = (problem: string): void =>
-      this.#unreadable.log(() => ({ groupId, ...partition.topicPartition, problem }));
-    const source = { groupId, partition, copies, compressor: platform.compressor, onUnreadable };
-    const place = { topic, index: partition.topicPartition.partition, untilMs };
-    const problem = (await this.#problemOf(topic)) ?? (await this.#writeAll(place, source, givenUp));
+    const facts = { groupId, ...partition.topicPartition };
+    const source: DeadLetterSource = {
+      groupId,
+      partition,
+      closed,
+      compressor: platform.compressor,
+      copies: () => configs.own(groupId, 'errors.deadletterqueue.copy.record.enable') === 'true',
+      onUnreadable: (problem) => this.#unreadable.log(() => ({ ...facts, problem })),
+      onStorageError: (problem) => {
+        this.#unavailable.log(() => ({ ...facts, problem }));
+        return pause(platform.timers, READ_RETRY_MS, closed);
+      },
+    };
+    const problem = (await this.#problemOf(topic)) ?? (await this.#writeAll(topic, source, givenUp));
     if (problem !== undefined)
       platform.logger.warn('failed to write dead-letter records; archiving the records anyway', {
         groupId,
@@ -70,13 +88,16 @@ export class DeadLetters {
   }
 
   async #writeAll(
-    place: DeadLetterTarget,
+    topic: string,
     source: DeadLetterSource,
     givenUp: readonly UndeliverableRecords[],
   ): Promise<string | undefined> {
+    const index = source.partition.topicPartition.partition;
     for (const range of givenUp)
       for await (const letters of deadLetterRecords(source, range)) {
-        const error = await this.#send(place, letters);
+        // The time that a read has taken must not count against the write.
+        const untilMs = this.options.platform.clock.monotonicMs() + WRITE_MS;
+        const error = await this.#send({ topic, index, untilMs }, letters);
         if (error !== undefined) return error;
       }
     return undefined;

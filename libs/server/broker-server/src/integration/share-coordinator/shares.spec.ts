@@ -374,6 +374,45 @@ describe('records that a share group cannot deliver', () => {
     expect(brokers.letters()).toEqual([{ key: null, value: 'b', headers: headers(1) }]);
   });
 
+  describe('and that the leader cannot read', () => {
+    /** A member has rejected the record `b`, and reads of the partition's log have been failing for 10 s. */
+    async function rejected() {
+      const brokers = new DeadLetterFixture();
+      await brokers.startLetters({ 'errors.deadletterqueue.copy.record.enable': 'true' });
+      await brokers.take(1, 'm', 0);
+      brokers.disk(1).fail({ operation: 'pread', code: 'ENOMEM', pathIncludes: `${TOPIC.name}-0/` });
+      const acknowledgements = [{ ...PLACE, batches: [accept(0, 0), reject(1, 1)] }];
+      const request = { groupId: 'g', memberId: 'm', epoch: 1, closed: OPEN, isRenewal: false, acknowledgements };
+      const response = brokers.shares(1).members.acknowledge(request);
+      await brokers.time.advance(10_000);
+      expect(brokers.letters()).toEqual([]);
+      return { brokers, acknowledged: () => brokers.time.resolve(response, 5_000) };
+    }
+    const withError = (error: string) => ({ value: { outcomes: [{ error }] } });
+
+    test('are written with their contents once it can', async () => {
+      const { brokers, acknowledged } = await rejected();
+      brokers.disk(1).clearFaults();
+      expect(await acknowledged()).toMatchObject(withError('NONE'));
+      expect(brokers.letters()).toEqual([{ key: null, value: 'b', headers: headers(1) }]);
+    });
+
+    test('are written without their contents once copying is disabled', async () => {
+      const { brokers, acknowledged } = await rejected();
+      const name = 'errors.deadletterqueue.copy.record.enable';
+      brokers.log.append([{ type: 'ConfigRecord', resourceType: 'GROUP', resourceName: 'g', name, value: 'false' }]);
+      expect(await acknowledged()).toMatchObject(withError('NONE'));
+      expect(brokers.letters()).toEqual([{ key: null, value: undefined, headers: headers(1) }]);
+    });
+
+    test('are delivered again by the next leader', async () => {
+      const { brokers, acknowledged } = await rejected();
+      brokers.log.append([{ type: 'PartitionChangeRecord', topicId: TOPIC.id, partitionId: 0, leader: 2 }]);
+      expect(await acknowledged()).toMatchObject(withError('NOT_LEADER_OR_FOLLOWER'));
+      expect([await brokers.take(2, 'm', 0), brokers.letters()]).toEqual([[[0, 1, 1]], []]);
+    });
+  });
+
   test('are written to the dead-letter topic with only their position by default', async () => {
     const brokers = new DeadLetterFixture();
     await brokers.startLetters();
