@@ -76,12 +76,14 @@ function* reassignments(
   ];
   const decided = new Set<string>();
   const topics: PartitionOutcomes['topics'][number][] = [];
-  for (const { name, partitions } of request.topics) {
+  for (const [index, { name, partitions }] of request.topics.entries()) {
     const outcomes: PartitionOutcome[] = [];
     topics.push({ name, partitions: outcomes });
     for (const wanted of partitions) {
       if (changes.length === CHANGES_PER_PART) {
-        image = yield withThrottles(topics.map((topic) => topic.name));
+        // The remaining partitions need their throttles, also if the request is sent again after a controller failover.
+        const unfinished = new Set(request.topics.slice(index).map((topic) => topic.name));
+        image = yield withThrottles(topics.flatMap((topic) => (unfinished.has(topic.name) ? [] : topic.name)));
         rulesOf = partitionRules(image, defaults);
         changes = [];
       }

@@ -3,6 +3,7 @@ import type { PartitionState } from '@milena/metadata';
 import { clusterWith } from '../testing/partition-fixture';
 import { idNamed, REQUEST_DEFAULTS } from '../testing/scenario';
 import { alterPartitionReassignments } from './alter-partition-reassignments';
+import { CHANGES_PER_PART } from './decision-part';
 import { endedThrottleRecords } from './ended-throttle-records';
 
 const TOPIC = { type: 'TOPIC', name: 't' } as const;
@@ -42,6 +43,20 @@ describe("a topic's reassignment throttle", () => {
     const { scenario, cancel, hasThrottle } = throttled([{}]);
     scenario.proposeIsr('t', 0, [1, 2]);
     cancel(0, true);
+    expect(hasThrottle()).toBe(true);
+  });
+
+  it('is set again by a later part of a request, if the moves of the earlier parts have ended it', () => {
+    const { scenario, hasThrottle } = throttled([ADDING, ...Array.from({ length: CHANGES_PER_PART + 1 }, () => ({}))]);
+    scenario.start(4);
+    const reordered = Array.from({ length: CHANGES_PER_PART }, (_, at) => ({ partition: at + 1, target: [2, 1, 3] }));
+    const topics = [{ name: 't', partitions: [...reordered, { partition: CHANGES_PER_PART + 1, target: [1, 2, 4] }] }];
+    const request = { ...REQUEST_DEFAULTS, allowReplicationFactorChange: true, topics };
+    const first = alterPartitionReassignments(scenario.image, request, scenario);
+    scenario.commit(first);
+    scenario.proposeIsr('t', 0, [1, 2, 3]);
+    expect(hasThrottle()).toBe(false);
+    scenario.commit(first.next!(scenario.image));
     expect(hasThrottle()).toBe(true);
   });
 

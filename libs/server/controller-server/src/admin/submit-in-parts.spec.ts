@@ -103,7 +103,7 @@ describe('a request that changes thousands of partitions', () => {
     expect(outcome).toMatchObject({ response: { metadataOffset: image().provenance.offset } });
   });
 
-  it('throttles the replicas that a later part adds, although an earlier part ended the throttle', async () => {
+  it('throttles the replicas that a later part adds, although the earlier parts add none', async () => {
     const { cluster, reassign, image } = await setUp();
     const changes = [{ name: REASSIGNMENT_THROTTLE_KEY, operation: 'SET', value: '1024' }] as const;
     await cluster.call(101, incrementalAlterConfigsRpc, { ...COMMON, resources: [{ resource: ORDERS, changes }] });
@@ -111,6 +111,22 @@ describe('a request that changes thousands of partitions', () => {
     expect(image().config(ORDERS).get(REASSIGNMENT_THROTTLE_KEY)).toBe('1024');
     await cluster.time.resolve(reassign(() => undefined));
     expect(image().config(ORDERS).has(REASSIGNMENT_THROTTLE_KEY)).toBe(false);
+  });
+
+  it('retains the throttle for a new request if the controller fails before the part that adds replicas', async () => {
+    const { cluster, reassign, commitFirstPart, image, states } = await setUp();
+    const changes = [{ name: REASSIGNMENT_THROTTLE_KEY, operation: 'SET', value: '1024' }] as const;
+    await cluster.call(101, incrementalAlterConfigsRpc, { ...COMMON, resources: [{ resource: ORDERS, changes }] });
+    const send = () => reassign((partition) => (partition < 2000 ? [1] : [1, 3]));
+    const first = send();
+    await commitFirstPart();
+    cluster.quorum.elect(102, { keepTail: false });
+    cluster.quorum.autoCommit = true;
+    expect(await cluster.time.resolve(first)).toHaveProperty('failed');
+    await cluster.time.advance(20);
+    await cluster.time.resolve(send());
+    expect(states().at(-1)?.addingReplicas).toEqual([3]);
+    expect(image().config(ORDERS).get(REASSIGNMENT_THROTTLE_KEY)).toBe('1024');
   });
 
   it('continues behind its committed parts when it is retried on the next controller', async () => {
