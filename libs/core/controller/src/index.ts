@@ -112,7 +112,7 @@ export {
 } from './cluster/unregister-controller';
 export type { AlterConfigsResponse } from './configs/decide-configs';
 export { alterAcls, type AlterAclsRequest, type AlterAclsResponse } from './security/alter-acls';
-export { isReassigning } from './partitions/reassignment';
+export { isReassigning, targetReplicas } from './partitions/reassignment';
 export { missingIsr } from './balancing/missing-isr';
 export type { PartitionsAtRisk } from './balancing/partitions-at-risk';
 export {

@@ -3,6 +3,7 @@ import { withGateway } from '@milena/cli-runtime/gateway';
 import { Broker_Mode as AdminBrokerMode, BrokerService, type Broker } from '@milena/proto/admin/broker';
 import { followProgress, type Progress } from '../balancing/follow-progress';
 import { limitFields, type LimitOptions } from '../balancing/limit-options';
+import { printWarnings } from '../print-warnings';
 import { getBrokers, printBrokerModes } from './broker-modes';
 import { brokerSelection, selectedIds, type MachineOption } from './broker-selection';
 
@@ -26,6 +27,7 @@ export async function decommission(ids: readonly number[], options: Decommission
     }
     const allowRackLoss = options.allowRackLoss ?? false;
     const started = await client.decommissionBroker({ ...selection, ...limitFields(options), allowRackLoss });
+    printWarnings(started.warnings);
     const describe = () => getBrokers(gateway, selectedIds(ids, started));
     const brokers = await (options.wait ? followProgress(async () => progressOf(await describe())) : describe());
     await printBrokerModes(options.output, brokers);

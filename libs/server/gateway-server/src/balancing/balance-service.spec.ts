@@ -141,6 +141,19 @@ describe('broker modes', () => {
     ]);
   });
 
+  it('warns that a decommission interrupts acks=all for a topic with fewer replicas than min.insync.replicas', async () => {
+    const config = { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 'orders' } as const;
+    const warningsOf = async (name: string, value: string) => {
+      const { fixture } = await cluster(1, { ...config, name: 'min.insync.replicas', value });
+      fixture.controller(setBrokerModeRpc, () => accepted);
+      return (await fixture.call('BrokerService/DecommissionBroker', { name }))['warnings'];
+    };
+    expect(await warningsOf('brokers/2', '3')).toEqual([
+      expect.stringContaining('Topic(s) orders have fewer replicas than min.insync.replicas'),
+    ]);
+    expect([await warningsOf('brokers/2', '2'), await warningsOf('brokers/3', '3')]).toEqual([undefined, undefined]);
+  });
+
   describe('of a machine', () => {
     const limits = { concurrentMovesMax: 0, throttleBytesPerSecond: 0 };
     const left = { brokerId: 7, mode: 'DECOMMISSIONED', initialReplicas: 5, stall: '', directoryIds: [] } as const;

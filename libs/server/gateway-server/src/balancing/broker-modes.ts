@@ -1,14 +1,15 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import type { AdminCall } from '@milena/admin-api';
+import type { AdminCall, AdminResponse } from '@milena/admin-api';
 import { setBrokerModeRpc } from '@milena/cluster-protocol';
 import type { SetBrokerModeRequest } from '@milena/controller';
 import { isActiveBroker, isBalanceActive, isCordoned, type MetadataImage } from '@milena/metadata';
 import { success, type Result } from '@milena/model';
-import { Broker_Mode as AdminBrokerMode, type BrokerSchema } from '@milena/proto/admin/broker';
+import { Broker_Mode as AdminBrokerMode, type BrokerSchema, type BrokerService } from '@milena/proto/admin/broker';
 import { selectedBrokerIds, type BrokerSelection } from '../cluster/selected-brokers';
 import type { GatewayContext } from '../gateway-context';
 import { balancingOutcome } from './balancing-outcome';
 import { moveLimits, type MoveLimitFields } from './move-limits';
+import { decommissionWarnings } from './plan-warnings';
 
 type ModeFields = Pick<MessageInitShape<typeof BrokerSchema>, 'mode' | 'cordoned' | 'decommission' | 'maintenance'>;
 
@@ -34,6 +35,18 @@ export async function setBrokerMode(
   const outcome = balancingOutcome(await context.change(setBrokerModeRpc, fields, call));
   if (outcome.ok) return success({ ...outcome.value, nodeIds: [...selected.value] });
   return name === '' ? outcome : { ok: false, error: { ...outcome.error, about: { broker: name } } };
+}
+
+/** Starts the decommission of the selected brokers, and warns of its effects on clients. */
+export async function decommissionBrokers(
+  context: GatewayContext,
+  request: ModeRequest,
+  call: AdminCall,
+): AdminResponse<typeof BrokerService, 'decommissionBroker'> {
+  const started = await setBrokerMode(context, 'DECOMMISSION', request, call);
+  const metadata = context.metadata();
+  if (!started.ok || !metadata.ok) return started;
+  return success({ ...started.value, warnings: decommissionWarnings(metadata.value.image, started.value.nodeIds) });
 }
 
 /** The fields of a Broker message that describe its decommission or maintenance mode. */

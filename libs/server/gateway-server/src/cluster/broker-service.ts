@@ -19,7 +19,7 @@ import {
   BrokerService,
   type BrokerSchema,
 } from '@milena/proto/admin/broker';
-import { brokerModeFields, setBrokerMode } from '../balancing/broker-modes';
+import { brokerModeFields, decommissionBrokers, setBrokerMode } from '../balancing/broker-modes';
 import { unknownBroker } from '../broker-calls';
 import { listBrokerConfigs, updateBrokerConfigs } from '../configs/broker-configs';
 import type { GatewayContext } from '../gateway-context';
@@ -55,7 +55,7 @@ export function brokerService(context: GatewayContext): readonly AdminMethod[] {
     deleteStrayDirectories: (request, call) => deleteStrayDirectories(context, request, call),
     listReplicaLogs: (request, call) => listReplicaLogs(context, request, call),
     unregisterBroker: (request, call) => unregisterBrokers(context, request, call),
-    decommissionBroker: (request, call) => setBrokerMode(context, 'DECOMMISSION', request, call),
+    decommissionBroker: (request, call) => decommissionBrokers(context, request, call),
     recommissionBroker: (request, call) => setBrokerMode(context, 'RECOMMISSION', request, call),
     startBrokerMaintenance: (request, call) => setBrokerMode(context, 'START_MAINTENANCE', request, call),
     endBrokerMaintenance: (request, call) => setBrokerMode(context, 'END_MAINTENANCE', request, call),
