@@ -95,13 +95,17 @@ export class SchemaRegistryServer {
   }
 
   /** What cluster health reports about the schemas topic. */
-  topicStatus(): Pick<Plain<GetStatusResponse>, 'readProblem' | 'unsafeReason' | 'skippedRecords'> {
+  topicStatus(): Pick<
+    Plain<GetStatusResponse>,
+    'readProblem' | 'unsafeReason' | 'protectionDenied' | 'skippedRecords'
+  > {
     const { log, skippedRecords } = this.#context.store;
     const { code, message = '' } = log.problem ?? {};
     const isUnsafe = code === 'INVALID_CONFIG';
     return {
       readProblem: isUnsafe ? '' : message,
       unsafeReason: isUnsafe ? message : '',
+      protectionDenied: log.isProtectionDenied,
       skippedRecords: skippedRecords.list(),
     };
   }

@@ -39,6 +39,13 @@ it('reports the problems of the topic once, although every instance has them', a
   );
 });
 
+it('reports a topic that the registry is not authorized to protect', async () => {
+  const { findings } = await withRegistries({ 401: { protectionDenied: true } });
+  expect(findings).toMatchObject([
+    { code: 'SCHEMAS_TOPIC_UNSAFE', action: expect.stringContaining('_schemas schema.registry.topic.protected=true') },
+  ]);
+});
+
 it('reports a schemas topic with fewer replicas than configured and possible', async () => {
   const cluster = { records: [broker(3), ...topic('_schemas', 2, [1])], brokers: { 1: {}, 2: {}, 3: {} } };
   expect((await withRegistries({ 401: {} }, cluster)).findings).toMatchObject([

@@ -61,7 +61,7 @@ function unavailableFindings(instances: readonly RegistryInstance[]): readonly F
 
 function unsafeFindings(instances: readonly RegistryInstance[]): readonly Finding[] {
   const status = statusesOf(instances).find(({ unsafeReason }) => unsafeReason !== '');
-  if (status === undefined) return [];
+  if (status === undefined) return unprotectedFindings(instances);
   const { topic, unsafeReason } = status;
   return [
     {
@@ -70,6 +70,19 @@ function unsafeFindings(instances: readonly RegistryInstance[]): readonly Findin
       action:
         `Run \`milena config set topic ${topic} cleanup.policy=compact unclean.leader.election.enable=false\`. ` +
         'If the topic has several partitions, set `schema.registry.topic` to another topic, and import the schemas.',
+      resources: [topicName(topic)],
+    },
+  ];
+}
+
+function unprotectedFindings(instances: readonly RegistryInstance[]): readonly Finding[] {
+  const topic = statusesOf(instances).find(({ protectionDenied }) => protectionDenied)?.topic;
+  if (topic === undefined) return [];
+  return [
+    {
+      code: 'SCHEMAS_TOPIC_UNSAFE',
+      problem: `Topic ${topic} is not protected from deletion, because the schema registry lacks ALTER_CONFIGS on it.`,
+      action: `Run \`milena config set topic ${topic} schema.registry.topic.protected=true cleanup.policy=compact\`.`,
       resources: [topicName(topic)],
     },
   ];

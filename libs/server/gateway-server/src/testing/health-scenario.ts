@@ -75,6 +75,7 @@ export const READY_REGISTRY: Plain<GetStatusResponse> = {
   replicationFactor: 3,
   readProblem: '',
   unsafeReason: '',
+  protectionDenied: false,
   skippedRecords: [],
 };
 

@@ -31,6 +31,8 @@ export interface SchemaLog<State> {
   readonly view: SchemaLogView<State> | undefined;
   /** Why the log cannot follow the topic or must not write to it; undefined if it is healthy. */
   readonly problem: Failure | undefined;
+  /** Whether the topic is not protected from deletion because the registry lacks ALTER_CONFIGS on it. */
+  readonly isProtectionDenied: boolean;
   /**
    * Resolves when the state has every record that any instance had acknowledged before this call. Concurrent calls share
    * their requests. Fails if that cannot be established within the log's timeout.

@@ -170,6 +170,17 @@ describe('TopicSchemaLog', () => {
     expect(brokers.configs[PROTECTED]).toBe('true');
   });
 
+  it('reports that it may not protect the topic, until an operator has set the config', async () => {
+    const brokers = new Brokers();
+    brokers.alterError = 'TOPIC_AUTHORIZATION_FAILED';
+    const { log } = brokers.open();
+    await brokers.time.advance(11_000);
+    expect(log.isProtectionDenied).toBe(true);
+    brokers.configs[PROTECTED] = 'true';
+    await brokers.time.advance(11_000);
+    expect(log.isProtectionDenied).toBe(false);
+  });
+
   it('does not protect a topic again whose protection an operator has turned off', async () => {
     const { brokers } = await following('a');
     await brokers.time.advance(100);

@@ -53,6 +53,7 @@ export class TopicSchemaLog<State> implements SchemaLog<State> {
         const checked = await this.#check();
         if (!checked.ok) this.#checks.fail(checked.error.message);
         else if (checked.value.needsProtection) await this.#protect();
+        else this.#protectionProblem = undefined;
       },
     });
     options.client.closed.addEventListener('abort', () => {
@@ -69,6 +70,10 @@ export class TopicSchemaLog<State> implements SchemaLog<State> {
 
   get problem(): Failure | undefined {
     return this.#readProblem ?? (this.#safety?.ok === false ? this.#safety.error : undefined);
+  }
+
+  get isProtectionDenied(): boolean {
+    return this.#protectionProblem?.code === 'TOPIC_AUTHORIZATION_FAILED';
   }
 
   async catchUp(): Promise<Result<SchemaLogView<State>>> {

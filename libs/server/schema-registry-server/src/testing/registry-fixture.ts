@@ -65,6 +65,7 @@ export class RegistryFixture {
     return {
       view,
       problem: undefined,
+      isProtectionDenied: false,
       catchUp: async () => {
         await sleep(this.time.timers, 1);
         if (this.isBrokerDown) return failure('REQUEST_TIMED_OUT', 'no broker responds');
