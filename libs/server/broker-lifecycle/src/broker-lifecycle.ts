@@ -31,6 +31,8 @@ export interface BrokerLifecycleOptions extends FastFencingConsentOptions {
   readonly knowsRegistration: (brokerEpoch: number) => boolean;
   /** The `min.insync.replicas` that this broker applies to topics that do not set it. */
   readonly minInsyncReplicas: () => number;
+  /** Whether a replica that is being moved to this broker waits for free space. */
+  readonly hasPausedMoves: () => boolean;
   readonly onRegistered: () => void;
   /** Called when the cluster permanently rejects this broker's registration. */
   readonly onRejected: (failure: BrokerStartFailure) => void;
@@ -207,6 +209,7 @@ export class BrokerLifecycle {
       offlineLogDirectories: this.#failedDirectories,
       cordonedLogDirectories: this.#cordonedDirectories,
       minInsyncReplicas: this.options.minInsyncReplicas(),
+      hasPausedMoves: this.options.hasPausedMoves(),
       ...this.#consent.nextHeartbeat(),
     };
     const timeoutMs = Math.max(heartbeatIntervalMs, Math.min(HEARTBEAT_TIMEOUT_MS, sessionTimeoutMs / 4));

@@ -1,5 +1,6 @@
 import { testUuid } from '@milena/kafka-apis/testing';
 import { success } from '@milena/model';
+import { TOPIC } from '@milena/replica-manager/testing';
 import { BrokerFixture } from './testing/broker-fixture';
 
 describe('start', () => {
@@ -304,4 +305,21 @@ test('a caller can wait until its change is in the image', async () => {
   expect(await fixture.time.resolve(waiting)).toBe(true);
   expect(context.image().topicCount).toBe(1);
   expect(await fixture.time.resolve(context.waitForMetadata(offset + 100, 1000))).toBe(false);
+});
+
+test('heartbeats report a new replica that waits for free space, for as long as it does', async () => {
+  const fixture = new BrokerFixture({ config: { 'log.dir.reserve.bytes': `${2 ** 24}` } });
+  await fixture.start(1, 2);
+  fixture.createTopic([1]);
+  await fixture.time.advance(100);
+  await fixture.produced(1, ['a']);
+  const isPausedWith = async (freeBytes: number) => {
+    fixture.disk(2).space = () => ({ totalBytes: 2 ** 30, freeBytes });
+    await fixture.time.advance(20_000);
+    return fixture.controller.lastHeartbeats.get(2)?.hasPausedMoves ?? false;
+  };
+  expect(await isPausedWith(2 ** 25)).toBe(false);
+  const moved = { replicas: [1, 2], addingReplicas: [2], directories: fixture.partitionDirectories([1, 2]) };
+  fixture.log.append([{ type: 'PartitionChangeRecord', topicId: TOPIC.id, partitionId: 0, ...moved }]);
+  expect([await isPausedWith(2 ** 25), await isPausedWith(2 ** 30)]).toEqual([true, false]);
 });

@@ -487,6 +487,7 @@ export class BrokerServer {
       onWithdrawn: () => this.#replicas.unreplicatedWrites.acknowledge(),
       knowsRegistration: (brokerEpoch) => this.#follower.image.broker(nodeId)?.epoch === brokerEpoch,
       minInsyncReplicas: () => this.#effectiveConfig.number('min.insync.replicas'),
+      hasPausedMoves: () => this.#replicas.directories.hasPausedMoves,
       onRegistered: () => {
         if (this.#isZookeeperMode) this.#removeMetadataLog();
         this.#resolveStartIfReady();

@@ -28,6 +28,7 @@ export const brokerHeartbeatRpc = defineRpc(
       cordonedLogDirectories: message.cordonedLogDirs.map(uuidFromWire),
       ...(message.sequence > 0n && { sequence: Number(message.sequence) }),
       ...(message.minInsyncReplicas > 0 && { minInsyncReplicas: message.minInsyncReplicas }),
+      ...(message.hasPausedMoves && { hasPausedMoves: true }),
       ...(message.fastFencingControllerEpoch !== undefined && {
         fastFencingControllerEpoch: naturalFromWire(message.fastFencingControllerEpoch, 'controller epoch'),
       }),

@@ -38,6 +38,7 @@ function largePlan(to: (partition: number) => readonly number[]) {
         nowMs: 0,
         wallMs: 1,
         sizes: undefined,
+        fullBrokerIds: [],
         newId: () => idNamed('c'),
       }),
     );
@@ -97,7 +98,14 @@ describe('a started move that cannot continue', () => {
       balanceId: idNamed('b'),
       moves,
     };
-    const context = { defaults: scenario.defaults, nowMs: 0, wallMs: 1, sizes: undefined, newId: () => idNamed('c') };
+    const context = {
+      defaults: scenario.defaults,
+      nowMs: 0,
+      wallMs: 1,
+      sizes: undefined,
+      fullBrokerIds: [],
+      newId: () => idNamed('c'),
+    };
     scenario.commit(startBalance(scenario.image, request, context));
     const executor = new BalanceExecutor();
     const run = (): number => {

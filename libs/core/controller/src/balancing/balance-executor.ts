@@ -8,21 +8,19 @@ import {
   type MetadataRecord,
 } from '@milena/metadata';
 import { isSameList, type Uuid, type Steps } from '@milena/model';
-import type { ControllerDefaults } from '../controller-defaults';
 import { firstPlanBatch, INTERRUPTED, nextPlanBatch, type BalancePlan } from './balance-plan';
 import { BalanceRun } from './balance-run';
 import { BALANCE_MOVES_MAX } from './balancing-requests';
 import { decommissionLimits } from './decommission-limits';
 import { modeRecord } from './mode-record';
-import { MoveBatch } from './move-batch';
+import { MoveBatch, type MoveContext } from './move-batch';
 import { placementLimits } from './placement-limits';
 
 /** The pause between two plannings, in ms. The second part keeps a stalled decommission to a tenth of a core. */
 const REPLAN_PAUSE = { baseMs: 1_000, perStepMs: 10 };
 
 /** The inputs of an executor step other than the image. */
-export interface ExecutorContext {
-  readonly defaults: ControllerDefaults;
+export interface ExecutorContext extends MoveContext {
   /** Monotonic time in milliseconds. */
   readonly nowMs: number;
   /** The time, in milliseconds since the Unix epoch. */
@@ -81,13 +79,13 @@ export class BalanceExecutor {
     if (emptied.length > 0) return emptied;
     if (!isBalanceActive(balance)) return this.#continuePlanning(image, context);
     this.#planning = undefined;
-    if (balance.state === 'CANCELLING') return reversal(image, balance, context.defaults);
+    if (balance.state === 'CANCELLING') return reversal(image, balance, context);
     if (balance.state === 'PREPARING') {
       if (this.#plan?.id === balance.id) return nextPlanBatch(image, this.#plan);
       return [{ type: 'BalanceRecord', ...balance, state: 'CANCELLED', detail: INTERRUPTED }];
     }
     if (this.#run?.balanceId !== balance.id) this.#run = new BalanceRun(balance.id);
-    return this.#run.step(image, balance, context.defaults);
+    return this.#run.step(image, balance, context);
   }
 
   #continuePlanning(image: MetadataImage, context: ExecutorContext): readonly MetadataRecord[] {
@@ -156,8 +154,8 @@ function unregistration(image: MetadataImage, state: BrokerModeState): readonly 
     : [{ type: 'UnregisterBrokerRecord', brokerId, brokerEpoch: broker.epoch }, done];
 }
 
-function reversal(image: MetadataImage, balance: Balance, defaults: ControllerDefaults): readonly MetadataRecord[] {
-  const batch = new MoveBatch(image, balance, defaults);
+function reversal(image: MetadataImage, balance: Balance, context: MoveContext): readonly MetadataRecord[] {
+  const batch = new MoveBatch(image, balance, context);
   const continuing = [...image.startedMoves.values()].filter((move) => !batch.revert(move)).length;
   const detail =
     continuing === 0

@@ -1,9 +1,8 @@
 import type { Balance, BalanceMove, MetadataImage, MetadataRecord } from '@milena/metadata';
 import type { Uuid } from '@milena/model';
-import type { ControllerDefaults } from '../controller-defaults';
 import { CONCURRENT_MOVES_MAX } from './balancing-request-errors';
 import { decommissionLimits } from './decommission-limits';
-import { MoveBatch } from './move-batch';
+import { MoveBatch, type MoveContext } from './move-batch';
 import { UnderReplicationScan } from './under-replication-scan';
 
 /** Pending moves examined per step. Each adds at most two records to the batch. */
@@ -17,9 +16,9 @@ export class BalanceRun {
   constructor(readonly balanceId: Uuid) {}
 
   /** The next batch: ends the finished moves, starts pending ones up to the bound, and updates the progress. */
-  step(image: MetadataImage, before: Balance, defaults: ControllerDefaults): readonly MetadataRecord[] {
-    const limits = (before.reason === 'DECOMMISSION' ? decommissionLimits(image, defaults) : undefined) ?? {};
-    const batch = new MoveBatch(image, { ...before, ...limits }, defaults);
+  step(image: MetadataImage, before: Balance, context: MoveContext): readonly MetadataRecord[] {
+    const limits = (before.reason === 'DECOMMISSION' ? decommissionLimits(image, context.defaults) : undefined) ?? {};
+    const batch = new MoveBatch(image, { ...before, ...limits }, context);
     const unfinished = [...image.startedMoves.values()].filter((move) => !batch.follow(move));
     const obstacles = unfinished.flatMap((move) => batch.obstacle(move) ?? []);
     // A move that waits, as for an offline partition, leaves its slot to another one.

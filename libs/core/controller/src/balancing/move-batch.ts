@@ -22,6 +22,13 @@ import {
 } from '../partitions/reassignment';
 import { staleReason } from './stale-reason';
 
+/** What the moves of a balance depend on besides the image. */
+export interface MoveContext {
+  readonly defaults: ControllerDefaults;
+  /** The brokers that have paused the copying of new replicas for lack of free space. */
+  readonly fullBrokerIds: readonly number[];
+}
+
 /** A move with the current state of its partition. */
 interface LiveMove {
   readonly move: BalanceMove;
@@ -39,10 +46,12 @@ export class MoveBatch {
   startedCount = 0;
   readonly #image: MetadataImage;
   readonly #allowsSharedMachines: boolean;
+  readonly #fullBrokerIds: readonly number[];
   readonly #rulesOf: (topic: string) => PartitionRules;
 
-  constructor(image: MetadataImage, balance: Balance, defaults: ControllerDefaults) {
+  constructor(image: MetadataImage, balance: Balance, { defaults, fullBrokerIds }: MoveContext) {
     this.#image = image;
+    this.#fullBrokerIds = fullBrokerIds;
     this.#allowsSharedMachines = defaults.allowsSharedMachines;
     this.#rulesOf = partitionRules(image, defaults);
     this.balance = balance;
@@ -109,6 +118,8 @@ export class MoveBatch {
     const awaited = awaitedReplicas(assignment);
     const down = awaited.find((id) => !rules.isActive(id));
     if (down !== undefined) return `partition ${name} waits for broker ${down}; restart or decommission that broker`;
+    const full = without(assignment.addingReplicas, state.isr).find((id) => this.#fullBrokerIds.includes(id));
+    if (full !== undefined) return `partition ${name} waits for free space on broker ${full}`;
     const lagging = without(awaited, assignment.addingReplicas).find((id) => !state.isr.includes(id));
     if (lagging !== undefined) return `partition ${name} waits for its replica on broker ${lagging} to catch up`;
     // A decommissioning broker may never return, like an unregistered one.

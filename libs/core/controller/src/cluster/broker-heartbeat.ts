@@ -28,6 +28,8 @@ export interface BrokerHeartbeatRequest {
   readonly fastFencingControllerEpoch?: number;
   /** The `min.insync.replicas` that the broker applies to topics that do not set it. Default: 1. */
   readonly minInsyncReplicas?: number;
+  /** A replica that is being moved to the broker waits for free space. */
+  readonly hasPausedMoves?: boolean;
 }
 
 /** BrokerHeartbeat response. */

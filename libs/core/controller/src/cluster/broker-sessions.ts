@@ -15,6 +15,8 @@ interface BrokerSession {
   controlledShutdownOffset?: Offset;
   /** A new process of the broker has tried to register, and reported that this incarnation shut down cleanly. */
   hasCleanSuccessor?: boolean;
+  /** According to the last heartbeat, a replica that is being moved to the broker waits for free space. */
+  hasPausedMoves?: boolean;
 }
 
 /**
@@ -81,6 +83,17 @@ export class BrokerSessions {
   noteSuccessor(brokerId: number, previousBrokerEpoch: number): void {
     const session = this.#sessions.get(brokerId);
     if (session?.brokerEpoch === previousBrokerEpoch) session.hasCleanSuccessor = true;
+  }
+
+  /** Records whether a replica that is being moved to the broker waits for free space. Call it after `contact`. */
+  notePausedMoves(brokerId: number, hasPausedMoves: boolean): void {
+    const session = this.#sessions.get(brokerId);
+    if (session !== undefined) session.hasPausedMoves = hasPausedMoves;
+  }
+
+  /** The ids of the brokers on which, according to their last heartbeats, a moved replica waits for free space. */
+  brokersWithPausedMoves(): readonly number[] {
+    return [...this.#sessions].flatMap(([id, { hasPausedMoves }]) => (hasPausedMoves === true ? [id] : []));
   }
 
   /** Whether the broker has sent this controller a heartbeat, or is known to be back from a clean shutdown. */

@@ -38,7 +38,7 @@ const balance: Command = (scenario, id, words) => {
 /** `step` runs a new executor, as after a controller failover, until it writes a batch or has nothing to do. */
 const step: Command = (scenario) => {
   const executor = new BalanceExecutor();
-  const context = { defaults: scenario.defaults, nowMs: 0, wallMs: 0, sizes: { sizeOf: undefined } };
+  const context = { defaults: scenario.defaults, nowMs: 0, wallMs: 0, sizes: { sizeOf: undefined }, fullBrokerIds: [] };
   const newId = () => idNamed(`plan${scenario.image.provenance.offset}`);
   let records: readonly MetadataRecord[] = [];
   for (let count = 0; count < STEPS_MAX && records.length === 0; count++) {

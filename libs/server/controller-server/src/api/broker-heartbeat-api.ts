@@ -27,7 +27,10 @@ export const brokerHeartbeatApi: ControllerApi<BrokerHeartbeatRequest, Result<Br
     const before = controller.latestImage.broker(request.brokerId);
     const isCurrent = epoch !== undefined && before?.epoch === request.brokerEpoch;
     const metadataOffset = appliedMetadataOffset(controller.latestImage, request);
-    if (isCurrent) sessions.contact(before, controller.nowMs(), metadataOffset);
+    if (isCurrent) {
+      sessions.contact(before, controller.nowMs(), metadataOffset);
+      sessions.notePausedMoves(before.id, request.hasPausedMoves ?? false);
+    }
     const decision = brokerHeartbeat(controller.latestImage, request, contextOf(controller, request));
     const response = immediateResponse(controller, request, decision);
     // A broker sends no heartbeat while it waits for a response, so a slow commit would make it look hung.

@@ -1,6 +1,6 @@
-import { brokerAdminRpcs, createTopicsRpc, setBrokerModeRpc } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, createTopicsRpc, setBrokerModeRpc, startBalanceRpc } from '@milena/cluster-protocol';
 import { success, ZERO_OFFSET } from '@milena/model';
-import { TestCluster, topicRequest } from '../testing/test-cluster';
+import { id, TestCluster, topicRequest } from '../testing/test-cluster';
 
 const OPERATOR = { principal: 'User:alice', validateOnly: false, timeoutMs: 1000 };
 
@@ -49,4 +49,31 @@ describe('a decommission', () => {
     const after = await decommission({ 1: 0, 2: 50 });
     expect(await after(7)).toEqual({ adding: [3], stall: '' });
   });
+});
+
+test('a move that a full broker has paused is reported, and leaves its slot to the move that frees space', async () => {
+  const cluster = new TestCluster();
+  cluster.quorum.elect(101);
+  await cluster.time.advance(10);
+  for (const brokerId of [1, 2, 3]) await cluster.startBroker(101, brokerId);
+  const sources = [1, 1, 2];
+  const assignments = sources.map((brokerId, partition) => ({ partition, brokerIds: [brokerId] }));
+  const topic = { name: 'orders', partitions: -1, replicationFactor: -1, assignments, configs: [] };
+  await cluster.call(101, createTopicsRpc, { ...topicRequest('orders'), topics: [topic] });
+  const image = () => cluster.controller(101).committedImage();
+  const topicId = image().topicByName('orders')!.id;
+  const moves = sources.map((from, partition) => ({ topicId, partition, from: [from], to: [from + 1], bytes: 0 }));
+  const limits = { concurrentMovesMax: 1, throttleBytesPerSecond: 0 };
+  await cluster.call(101, startBalanceRpc, { ...OPERATOR, ...limits, balanceId: id(1), moves });
+  const startedAfter = async (pausingIds: readonly number[]) => {
+    for (const brokerId of [1, 2, 3])
+      await cluster.heartbeat(101, brokerId, { hasPausedMoves: pausingIds.includes(brokerId) });
+    await cluster.time.advance(1_000);
+    return [...image().startedMoves.values()].map(({ partition }) => partition).sort();
+  };
+  expect(await startedAfter([])).toEqual([0]);
+  expect([await startedAfter([2]), image().balance?.detail]).toEqual([[0, 2], '']);
+  await startedAfter([2, 3]);
+  expect(image().balance?.detail).toMatch(/^partition orders-\d waits for free space on broker [23]/);
+  expect([await startedAfter([]), image().balance?.detail]).toEqual([[0, 2], '']);
 });

@@ -56,6 +56,7 @@ export class BalanceDriver {
       nowMs: controller.nowMs(),
       wallMs: Math.floor(clock.wallMs()),
       sizes,
+      fullBrokerIds: controller.sessions.brokersWithPausedMoves(),
       newId: () => randomUuid((count) => random.bytes(count)),
     });
     if (records.length > 0) {

@@ -49,6 +49,11 @@ export class BrokerDirectories {
     return this.online().some(({ diskSpace }) => diskSpace.isFull);
   }
 
+  /** Whether a replica that is being moved to an online log directory waits for free space. */
+  get hasPausedMoves(): boolean {
+    return this.online().some(({ diskSpace }) => diskSpace.hasPausedMoves);
+  }
+
   /** The free space that moved replicas may still take in the log directories that get new replicas. */
   get spareBytes(): number {
     const open = this.online().filter((directory) => !this.isCordoned(directory));

@@ -10,6 +10,8 @@ const CHECK_INTERVAL_MS = 1_000;
 const REREAD = { reserveShare: 1 / 64, bytesMin: 256 * 1024 } as const;
 /** The multiple of the reserve that moved replicas leave free, so that a move does not make the broker reject producers. */
 const MOVE_RESERVE_FACTOR = 2;
+/** How long moves count as paused after a rejected write. A paused move retries about once a second. */
+const MOVE_PAUSE_MS = 10_000;
 /** Used if the file system does not report its size. A full disk is then detected only by a failing write. */
 const UNKNOWN: DiskSpace = { totalBytes: Infinity, freeBytes: Infinity };
 
@@ -36,6 +38,8 @@ export class DiskSpaceMonitor {
   #bytesSinceReread = 0;
   #isFull = false;
   #hasStoppedMoves = false;
+  /** The monotonic time at which a write of a moved replica was last rejected. */
+  #moveRejectedMs = -Infinity;
   readonly #task: BackgroundTask;
   #waiting: (() => void)[] = [];
 
@@ -61,6 +65,11 @@ export class DiskSpaceMonitor {
   /** The free space that moved replicas may still take. */
   get spareBytes(): number {
     return Math.max(0, this.#freeBytes - MOVE_RESERVE_FACTOR * this.reserveBytes);
+  }
+
+  /** Whether a replica that is being moved here waits for free space. */
+  get hasPausedMoves(): boolean {
+    return this.options.clock.monotonicMs() - this.#moveRejectedMs < MOVE_PAUSE_MS;
   }
 
   start(): void {
@@ -93,7 +102,8 @@ export class DiskSpaceMonitor {
   /** Whether `bytes` of a replica that is being moved here may be written. If so, they are deducted from the free space. */
   admitMoved(bytes: number): boolean {
     if (bytes <= this.spareBytes) return this.admitReplicated(bytes);
-    const { logger, path } = this.options;
+    const { clock, logger, path } = this.options;
+    this.#moveRejectedMs = clock.monotonicMs();
     if (!this.#hasStoppedMoves)
       logger.warn('disk is nearly full, pausing replica moves to it', { path, ...this.#space });
     this.#hasStoppedMoves = true;

@@ -131,6 +131,7 @@ export class ReplicaServer {
       onWithdrawn: () => this.#replicas.unreplicatedWrites.acknowledge(),
       knowsRegistration: (brokerEpoch) => this.image().broker(nodeId)?.epoch === brokerEpoch,
       minInsyncReplicas: () => withoutDynamicConfigs(server).number('min.insync.replicas'),
+      hasPausedMoves: () => this.#replicas.directories.hasPausedMoves,
       onRegistered: () => this.#checkReady(),
       onRejected: this.options.onFatal,
     });

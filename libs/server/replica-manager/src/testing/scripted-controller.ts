@@ -49,6 +49,7 @@ import {
   topicConfigRules,
   updateRestore,
   type AlterPartitionRequest,
+  type BrokerHeartbeatRequest,
   type Decision,
   type RegisterBrokerResponse,
   type RegistrationStep,
@@ -66,6 +67,8 @@ export class ScriptedController {
   /** Brokers that the controller considers alive when another process registers with their id. */
   readonly alive = new Set<number>();
   heartbeats = 0;
+  /** The last heartbeat of each broker, by broker id. */
+  readonly lastHeartbeats = new Map<number, BrokerHeartbeatRequest>();
   isDown = false;
   /** While true, AlterPartition requests time out. */
   losesIsrChanges = false;
@@ -143,6 +146,7 @@ export class ScriptedController {
       case brokerHeartbeatRpc.method:
         this.heartbeats += 1;
         return this.#call(brokerHeartbeatRpc, bytes, (request) => {
+          this.lastHeartbeats.set(request.brokerId, request);
           const broker = image.broker(request.brokerId);
           if (broker?.epoch === request.brokerEpoch) this.#sessions.contact(broker, 0, request.currentMetadataOffset);
           return brokerHeartbeat(image, request, {
