@@ -94,7 +94,14 @@ const LOG: readonly MetadataRecord[] = [
     iterations: 4096,
   },
   { type: 'AccessControlEntryRecord', ...acl },
-  { type: 'RestoreRecord', sourceUrl: 's3://bucket/prefix', generation: 2, isComplete: true, recoveryPoint: 'p' },
+  {
+    type: 'RestoreRecord',
+    sourceUrl: 's3://bucket/prefix',
+    generation: 2,
+    isComplete: true,
+    recoveryPoint: 'p',
+    asOfMs: 7,
+  },
   {
     type: 'ZnodeRecord',
     path: '/a',

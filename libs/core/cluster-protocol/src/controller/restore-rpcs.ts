@@ -24,13 +24,18 @@ function responseFromWire<Value>(
 export const updateRestoreRpc = defineRpc(
   RestoreService.method.updateRestore,
   {
-    toWire: (request: UpdateRestoreRequest) => ({ ...request, nextProducerId: BigInt(request.nextProducerId) }),
+    toWire: (request: UpdateRestoreRequest) => ({
+      ...request,
+      asOfMs: BigInt(request.asOfMs),
+      nextProducerId: BigInt(request.nextProducerId),
+    }),
     fromWire: (message): UpdateRestoreRequest => ({
       principal: message.principal,
       sourceUrl: message.sourceUrl,
       generation: naturalFromWire(message.generation, 'generation'),
       isComplete: message.isComplete,
       recoveryPoint: message.recoveryPoint,
+      asOfMs: offsetFromWire(message.asOfMs),
       nextProducerId: producerId(offsetFromWire(message.nextProducerId)),
       validateOnly: message.validateOnly,
       timeoutMs: naturalFromWire(message.timeoutMs, 'timeout'),

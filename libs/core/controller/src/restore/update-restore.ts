@@ -36,7 +36,7 @@ export function updateRestore(image: MetadataImage, request: UpdateRestoreReques
 }
 
 function restoreRecords(image: MetadataImage, request: UpdateRestoreRequest): Result<readonly MetadataRecord[]> {
-  const { sourceUrl, generation, isComplete, recoveryPoint, nextProducerId } = request;
+  const { sourceUrl, generation, isComplete, recoveryPoint, asOfMs, nextProducerId } = request;
   const { restore, remoteStorage } = image;
   if (image.featureLevel(REMOTE_STORAGE_FEATURE) === 0)
     return failure('UNSUPPORTED_VERSION', `a restore requires the feature ${REMOTE_STORAGE_FEATURE} at level 1`);
@@ -59,7 +59,7 @@ function restoreRecords(image: MetadataImage, request: UpdateRestoreRequest): Re
   // The source's producers may continue their sequence numbers in partitions that are restored without records.
   const deletedTopics = { firstProducerId: nextProducerId, nameHashes: [] };
   return success([
-    { type: 'RestoreRecord', sourceUrl, generation, isComplete, recoveryPoint },
+    { type: 'RestoreRecord', sourceUrl, generation, isComplete, recoveryPoint, asOfMs },
     { type: 'RemoteStorageRecord', ...withNewGeneration(remoteStorage) },
     { type: 'ProducerIdsRecord', brokerId: 0, brokerEpoch: ZERO_OFFSET, nextProducerId, deletedTopics },
   ]);

@@ -1,5 +1,6 @@
 import { RestoreRecordSchema } from '@milena/proto/metadata/restore_records';
 import { recordMessage } from '../codec/record-message';
+import { longFromWire } from '../codec/wire-values';
 import type { PartTable, RecordTypes } from './record-type';
 
 /** The restore from a backup that has created, or is creating, the cluster's content (decision 87). */
@@ -11,6 +12,8 @@ export interface RestoreState {
   readonly isComplete: boolean;
   /** The name of the recovery point that every attempt restores; empty if the backup has none. */
   readonly recoveryPoint: string;
+  /** The `--as-of` time that every attempt must have, in milliseconds since 1970; 0 for none. */
+  readonly asOfMs: number;
 }
 
 /** A restore has begun, or is complete. */
@@ -22,8 +25,8 @@ export interface RestoreParts {
   restore: RestoreState | undefined;
 }
 
-function restoreState({ sourceUrl, generation, isComplete, recoveryPoint }: RestoreState): RestoreState {
-  return { sourceUrl, generation, isComplete, recoveryPoint };
+function restoreState({ sourceUrl, generation, isComplete, recoveryPoint, asOfMs }: RestoreState): RestoreState {
+  return { sourceUrl, generation, isComplete, recoveryPoint, asOfMs };
 }
 
 export const RESTORE_RECORD_TYPES: RecordTypes<RestoreRecord, RestoreParts> = {
@@ -31,8 +34,8 @@ export const RESTORE_RECORD_TYPES: RecordTypes<RestoreRecord, RestoreParts> = {
     id: 111,
     message: recordMessage(
       RestoreRecordSchema,
-      (record: RestoreRecord) => restoreState(record),
-      (message) => ({ type: 'RestoreRecord', ...restoreState(message) }),
+      (record: RestoreRecord) => ({ ...restoreState(record), asOfMs: BigInt(record.asOfMs) }),
+      (message) => ({ type: 'RestoreRecord', ...restoreState({ ...message, asOfMs: longFromWire(message.asOfMs) }) }),
     ),
     replay: (draft, record) => {
       draft.restore = restoreState(record);

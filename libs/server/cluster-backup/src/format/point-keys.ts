@@ -38,8 +38,13 @@ export function pointTimeMs(name: string | undefined): number {
   return parsePointName(name ?? '')?.timeMs ?? -1;
 }
 
-/** Returns the time of the point `name` in ISO 8601, as `--as-of` takes it. */
+/** Returns the `timeText` of the point `name`. */
 export function pointTimeText(name: string | undefined): string {
+  return timeText(pointTimeMs(name));
+}
+
+/** Returns a time in ISO 8601, as `--as-of` takes it. */
+export function timeText(timeMs: number): string {
   // eslint-disable-next-line no-restricted-globals -- this formats a given time, and reads no clock
-  return new Date(pointTimeMs(name)).toISOString();
+  return new Date(timeMs).toISOString();
 }

@@ -1,6 +1,7 @@
 import { updateRestoreRpc } from '@milena/cluster-protocol';
 import { failure, producerId, success, type Result } from '@milena/model';
 import { isRestoredInPlace } from '../backup-context';
+import { timeText } from '../format/point-keys';
 import { loadBackup, type LoadedBackup } from './load-backup';
 import { checkTopicNames, planTopics } from './plan-topics';
 import { restoreAcls, restoreUsers } from './restore-access';
@@ -27,6 +28,12 @@ async function checkTarget(pass: RestorePass): Promise<Result<void>> {
   // The controller rejects this too, but only after the checks below would have taken this cluster for a running source.
   if (restore?.isComplete === true)
     return failure('POLICY_VIOLATION', `This cluster has already been restored from ${restore.sourceUrl}.`);
+  // The time decides more than the point: without one, a restore also has what was uploaded after the point.
+  if (restore !== undefined && restore.asOfMs !== request.asOfMs) {
+    const begun = restore.asOfMs === 0 ? 'without --as-of' : `with --as-of ${timeText(restore.asOfMs)}`;
+    const message = `The restore has begun ${begun}. Repeat that command to resume it, or format the cluster again to restore another time.`;
+    return failure('POLICY_VIOLATION', message);
+  }
   if (isRestoredInPlace(pass)) {
     const message = `remote.log.restore.url is also this cluster's remote.log.storage.url, so the restore needs --take-over, which ends the source's use of ${source.url}. To make a copy instead, give this cluster another remote.log.storage.url.`;
     if (!request.takeOver && !request.validateOnly) return failure('POLICY_VIOLATION', message);
@@ -123,6 +130,7 @@ async function updateState(pass: RestorePass, backup: LoadedBackup, isComplete: 
     generation: backup.generation + 1,
     isComplete,
     recoveryPoint: backup.point?.name ?? '',
+    asOfMs: pass.request.asOfMs,
     nextProducerId: producerId(backup.metadata.nextProducerId + PRODUCER_ID_STEP),
     validateOnly: pass.isDryRun,
   });

@@ -100,7 +100,7 @@ describe('the backup', () => {
     const records: MetadataRecord[] =
       sourceUrl === undefined
         ? []
-        : [{ type: 'RestoreRecord', sourceUrl, generation: 1, recoveryPoint: '', isComplete: false }];
+        : [{ type: 'RestoreRecord', sourceUrl, generation: 1, recoveryPoint: '', asOfMs: 0, isComplete: false }];
     const backups = { 1: { url: 's3://bucket/own', suspendedReason: 'The restore is not complete.' } };
     expect((await tiered({}, { backups, records })).findings?.[0]?.action).toContain(command);
   });

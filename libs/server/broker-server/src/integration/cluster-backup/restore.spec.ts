@@ -190,6 +190,24 @@ describe('a restore', () => {
     expect(await cluster.committed('billing')).toMatchObject({ offset: 1 });
   });
 
+  it.each([
+    { first: 'older', resumed: 'newer' },
+    { first: 'older', resumed: 'none' },
+    { first: 'newer', resumed: 'older' },
+    { first: 'none', resumed: 'newer' },
+  ] as const)('is resumed only with the time with which it has begun: %j', async ({ first, resumed }) => {
+    const source = await sourceCluster();
+    const times = { none: 0, older: await source.makePoint(), newer: await source.makePoint() };
+    const cluster = await source.successor(AS_COPY);
+    cluster.objectService.inject({ operation: 'copy', fault: 'denied' });
+    expect((await cluster.restore({ asOfMs: times[first] })).error?.code).toBe('KAFKA_STORAGE_ERROR');
+    cluster.objectService.clearFaults();
+    expect((await cluster.restore({ asOfMs: times[resumed] })).error?.message).toContain(
+      first === 'none' ? 'begun without --as-of' : `begun with --as-of ${new Date(times[first]).toISOString()}`,
+    );
+    expect((await cluster.restore({ asOfMs: times[first] })).error).toBeUndefined();
+  });
+
   it("gives a cluster that can be restored in turn, in spite of the source's late writes", async () => {
     const source = await sourceCluster({}, (cluster) => cluster.commit('billing', 1));
     const second = await source.successor({ 'offsets.topic.num.partitions': '1' });

@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/metadata/v1/restore_records.proto.
  */
 export const file_milena_metadata_v1_restore_records: GenFile = /*@__PURE__*/
-  fileDesc("CihtaWxlbmEvbWV0YWRhdGEvdjEvcmVzdG9yZV9yZWNvcmRzLnByb3RvEhJtaWxlbmEubWV0YWRhdGEudjEiZAoNUmVzdG9yZVJlY29yZBISCgpzb3VyY2VfdXJsGAEgASgJEhIKCmdlbmVyYXRpb24YAiABKAUSEwoLaXNfY29tcGxldGUYAyABKAgSFgoOcmVjb3ZlcnlfcG9pbnQYBCABKAliBnByb3RvMw");
+  fileDesc("CihtaWxlbmEvbWV0YWRhdGEvdjEvcmVzdG9yZV9yZWNvcmRzLnByb3RvEhJtaWxlbmEubWV0YWRhdGEudjEidgoNUmVzdG9yZVJlY29yZBISCgpzb3VyY2VfdXJsGAEgASgJEhIKCmdlbmVyYXRpb24YAiABKAUSEwoLaXNfY29tcGxldGUYAyABKAgSFgoOcmVjb3ZlcnlfcG9pbnQYBCABKAkSEAoIYXNfb2ZfbXMYBSABKANiBnByb3RvMw");
 
 /**
  * Record type 111. A restore has begun, or is complete.
@@ -48,6 +48,13 @@ export type RestoreRecord = Message<"milena.metadata.v1.RestoreRecord"> & {
    * @generated from field: string recovery_point = 4;
    */
   recoveryPoint: string;
+
+  /**
+   * Time that the restore was requested as of, in milliseconds since 1970; 0 for the newest state.
+   *
+   * @generated from field: int64 as_of_ms = 5;
+   */
+  asOfMs: bigint;
 };
 
 /**
