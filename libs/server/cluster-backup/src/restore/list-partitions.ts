@@ -1,7 +1,14 @@
 import { addToSet, REMOTE_LOG_VERSION_STEP, success, type Result, type Uuid } from '@milena/model';
 import type { ObjectPage } from '@milena/platform';
 import { parsePointName } from '@milena/recovery-points';
-import { listObjects, parseObjectKey, partitionPrefix, TOPICS_PREFIX, type RemoteResult } from '@milena/remote-log';
+import {
+  listObjects,
+  parseObjectKey,
+  partitionPrefix,
+  topicPrefix,
+  TOPICS_PREFIX,
+  type RemoteResult,
+} from '@milena/remote-log';
 import type { BackupTopic } from '../format/metadata-entries';
 import type { RecoveryPoint } from '../format/recovery-point';
 import { storeFailure } from '../store-failure';
@@ -29,11 +36,12 @@ export async function listPartitions(
 }
 
 /**
- * Returns the `listed` partitions of a topic without those that a restore of an earlier state has rolled back. The backup
- * does not count them, and unlike a partition that was added after the backup, they have no object of its generation.
+ * Returns the `listed` partitions of a topic without those that a restore of an earlier state has rolled back, and warns
+ * of those. The backup does not count them, and unlike a partition that was added after the backup, they have no object of
+ * its generation.
  */
 export async function withoutRolledBack(
-  { source, signal }: RestorePass,
+  { source, signal, report, request }: RestorePass,
   { topic, point }: { readonly topic: BackupTopic; readonly point: RecoveryPoint | undefined },
   listed: ReadonlySet<number> = new Set(),
 ): Promise<Result<ReadonlySet<number>>> {
@@ -46,5 +54,10 @@ export async function withoutRolledBack(
     if (![...objects.value.keys()].some((key) => (parseObjectKey(key)?.version ?? -1) >= versionMin))
       current.delete(partition);
   }
+  if (!request.verify)
+    report.warnAbout(
+      [...listed].filter((partition) => !current.has(partition)).map((partition) => `${topic.name}-${partition}`),
+      `An earlier restore or take-over has rolled back the creation of these partitions. They are not restored, and their objects stay in the source below ${topicPrefix(topic.id)}`,
+    );
   return success(current);
 }

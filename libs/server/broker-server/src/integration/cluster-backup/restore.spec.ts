@@ -249,15 +249,17 @@ describe('a restore', () => {
     });
   });
 
-  it('does not bring back a partition that an earlier restore has rolled back', async () => {
+  it('does not bring back a partition that an earlier restore has rolled back, and names it', async () => {
     const source = await sourceCluster();
     const second = await source.successor();
     await second.restore(TAKE_OVER);
     for (const [url, bytes] of objectsBelow(source, `${STORE_URL}/topics/${TOPIC.id}/0`))
       second.objectService.objects.set(url.replace(`${TOPIC.id}/0/`, `${TOPIC.id}/3/`), bytes);
     await second.makePoint();
-    const { topics } = await (await second.successor()).restore({ ...TAKE_OVER, validateOnly: true });
+    const { topics, warnings } = await (await second.successor()).restore({ ...TAKE_OVER, validateOnly: true });
     expect(topics.map(({ partitionCount }) => partitionCount)).toEqual([1]);
+    const ofTopic = await second.restore({ topic: TOPIC.name, newTopic: 'copy', validateOnly: true });
+    for (const each of [warnings, ofTopic.warnings]) expect(each).toMatch(/rolled back.*: events-3\./);
   });
 
   it("ignores a former owner's late manifest, although the cluster that took over has uploaded nothing", async () => {
