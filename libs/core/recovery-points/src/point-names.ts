@@ -34,22 +34,31 @@ export function parsePointName(name: string): PointId | undefined {
 /**
  * Returns the first of the sorted `names` that are no longer needed. The newest point that is older than the retention
  * stays, so that every later time has a point, and a deleted topic stays for the whole retention.
+ *
+ * A wall clock alone is no proof of an age. The time from one point to the next counts only until the first was overdue,
+ * so a clock that jumps, in either direction, changes the ages by at most that much.
  */
 export function expiredPoints(
   names: readonly string[],
-  { nowMs, retentionMs }: { readonly nowMs: number; readonly retentionMs: number },
+  { nowMs, retentionMs, intervalMs }: Readonly<Record<'nowMs' | 'retentionMs' | 'intervalMs', number>>,
 ): readonly string[] {
-  let lastOld = 0;
-  for (const [index, name] of names.entries()) {
-    const ageMs = nowMs - (parsePointName(name)?.timeMs ?? nowMs);
-    if (ageMs >= retentionMs) lastOld = index;
-    // A point from a clock that was ahead expires with the next one, or else it would stop all expiry until its time.
-    else if (ageMs >= 0) break;
+  const stepMsMax = overdueMs(intervalMs);
+  let laterMs = nowMs;
+  let ageMs = 0;
+  for (const [index, name] of [...names.entries()].reverse()) {
+    const timeMs = parsePointName(name)?.timeMs ?? laterMs;
+    ageMs += Math.max(-stepMsMax, Math.min(laterMs - timeMs, stepMsMax));
+    laterMs = timeMs;
+    if (ageMs >= retentionMs) return names.slice(0, Math.max(0, Math.min(index, names.length - RETAINED_POINTS_MIN)));
   }
-  return names.slice(0, Math.max(0, Math.min(lastOld, names.length - RETAINED_POINTS_MIN)));
+  return [];
 }
 
 /** Whether the newest point is too old, for a `remote.log.backup.interval.ms` that is not -1. */
 export function isPointOverdue(ageMs: number, intervalMs: number): boolean {
-  return ageMs > Math.max(OVERDUE_MS_MIN, OVERDUE_INTERVALS * intervalMs);
+  return ageMs > overdueMs(intervalMs);
+}
+
+function overdueMs(intervalMs: number): number {
+  return Math.max(OVERDUE_MS_MIN, OVERDUE_INTERVALS * intervalMs);
 }

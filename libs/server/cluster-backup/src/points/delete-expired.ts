@@ -18,7 +18,9 @@ import { completePoint, type PointCatalog } from './point-catalog';
 export async function deleteExpiredPoints(context: BackupContext, catalog: PointCatalog): Promise<Result<void>> {
   const image = context.image();
   const retentionMs = context.config.server.number('remote.log.backup.retention.ms');
-  const expired = expiredPoints(catalog.names, { nowMs: context.platform.clock.wallMs(), retentionMs }).filter(
+  const intervalMs = context.config.server.number('remote.log.backup.interval.ms');
+  const nowMs = context.platform.clock.wallMs();
+  const expired = expiredPoints(catalog.names, { nowMs, retentionMs, intervalMs }).filter(
     (name) => name < (completePoint(image) ?? '') && !isPaused(context, name),
   );
   // A cold backup can bring a purged topic back, and its marker would then keep it out of every restore.

@@ -54,6 +54,18 @@ describe('the restore of one topic', () => {
     expect(cluster.log.image.remoteTombstones.size).toBe(0);
   });
 
+  it('is possible after the wall clock has jumped ahead by more than the retention', async () => {
+    const cluster = await runningCluster();
+    await deleteTopics(cluster);
+    await cluster.makePoint();
+    cluster.time.shiftWallClock(100 * RETENTION_MS);
+    await cluster.makePoint();
+    await cluster.time.advance(5 * DELETE_DELAY_MS);
+    expect(await deletedNames(cluster)).toEqual(['events', 'table']);
+    await cluster.time.advance(2 * RETENTION_MS);
+    expect(keysOf(cluster, TOPIC.id, TABLE_ID)).toEqual([]);
+  });
+
   it('copies a live topic as of an earlier point, only under another name, and without group offsets', async () => {
     const cluster = await runningCluster();
     await cluster.append('table', [['k', 'b']]);
