@@ -83,7 +83,11 @@ export class ClusterBackup implements BrokerModule {
   }
 
   purgeDeletedTopic(name: string): Promise<Result<Plain<Rpc.PurgeDeletedTopicResponse>>> {
-    return purgeDeletedTopic(this.#context, this.#catalog, name);
+    return purgeDeletedTopic(
+      this.#context,
+      { catalog: this.#catalog, isRestoring: () => this.restores.isRunning },
+      name,
+    );
   }
 
   takeOverStore({ validateOnly }: Plain<Rpc.TakeOverStoreRequest>): Promise<Result<Plain<Rpc.TakeOverStoreResponse>>> {

@@ -68,8 +68,8 @@ export class BackupFixture extends TieredFixture {
     return this.objectService.keys(STORE_URL).filter((key) => key.startsWith(`backup/${part}`));
   }
 
-  /** Runs a restore or a verification on broker 1 to its end. */
-  async restore(options: RestoreOptions = {}) {
+  /** Starts a restore or a verification on broker 1. */
+  startRestore(options: RestoreOptions): { readonly runId: string } {
     const { restores } = this.backup();
     const flags = { validateOnly: false, takeOver: false, allowDataLoss: false, unlimitedRetention: false };
     const scope = { asOfMs: 0, topic: '', newTopic: '', verify: false, checksums: false };
@@ -81,14 +81,21 @@ export class BackupFixture extends TieredFixture {
       ...options,
     });
     if (!started.ok) throw new Error(started.error.message);
+    return started.value;
+  }
+
+  /** Runs a restore or a verification on broker 1 to its end. */
+  async restore(options: RestoreOptions = {}) {
+    const { restores } = this.backup();
+    const run = this.startRestore(options);
     const hasEnded = (): boolean => {
-      const rest = restores.read({ ...started.value, position: 1_000_000 });
+      const rest = restores.read({ ...run, position: 1_000_000 });
       return !rest.ok || rest.value.complete;
     };
     await this.time.runUntil(hasEnded, 300_000);
-    const page = restores.read({ ...started.value, position: 0 });
+    const page = restores.read({ ...run, position: 0 });
     const messages = page.ok ? page.value.messages : [];
-    const end = restores.read({ ...started.value, position: messages.length });
+    const end = restores.read({ ...run, position: messages.length });
     const reports: RestoreClusterResponse['report'][] = messages.map(
       (message) => fromBinary(RestoreClusterResponseSchema, message).report,
     );

@@ -4,6 +4,7 @@ import { OBJECT_KEYS_MAX, TimeSlicer } from '@milena/platform';
 import { expiredPoints, pointRank } from '@milena/recovery-points';
 import { listObjects, parseMarkerKey, parseObjectKey, topicPrefix } from '@milena/remote-log';
 import type { BackupContext } from '../backup-context';
+import { copyMarkerKey, listCopies } from '../format/copy-markers';
 import {
   backupSegmentKey,
   COMPACTED_PREFIX,
@@ -65,8 +66,15 @@ export async function sweepSegments(context: BackupContext, catalog: PointCatalo
   return deleteIfOwner(context, garbage);
 }
 
-/** Handles PurgeDeletedTopic. Sweeps later delete what brokers with old metadata still upload. */
-export async function purgeDeletedTopic(context: BackupContext, catalog: PointCatalog, name: string) {
+/**
+ * Handles PurgeDeletedTopic, which also deletes what interrupted restores have copied of a topic with that name. Sweeps
+ * later delete what brokers with old metadata still upload.
+ */
+export async function purgeDeletedTopic(
+  context: BackupContext,
+  { catalog, isRestoring }: { readonly catalog: PointCatalog; readonly isRestoring: () => boolean },
+  name: string,
+) {
   const { store, signal, ownership } = context;
   if (!(await ownership.checkAfterWait())) return notOwner(context);
   if (context.image().remoteStorage?.isRetentionPaused === true)
@@ -76,19 +84,29 @@ export async function purgeDeletedTopic(context: BackupContext, catalog: PointCa
     );
   const refreshed = await catalog.refresh();
   if (!refreshed.ok) return refreshed;
+  const copies = await listCopies(context, name);
+  if (!copies.ok) return copies;
+  if (copies.value.length > 0 && isRestoring())
+    return failure(
+      'POLICY_VIOLATION',
+      `A restore is in progress, and may be copying topic '${name}'. Repeat the purge after it.`,
+    );
   const image = context.image();
   const nameOf = (topicId: string) => catalog.topic(topicId)?.name ?? image.remoteTombstones.get(topicId);
+  // A marker stays if its restore stops just after it has created the topic.
+  const abandoned = copies.value.filter((topicId) => (image.topicById(topicId) ?? nameOf(topicId)) === undefined);
   // A repeated command completes an interrupted one.
   const topicIds = [...catalog.deletedTopics().map(({ topicId }) => topicId), ...catalog.purged].filter(
     (topicId) => nameOf(topicId) === name && image.topicById(topicId) === undefined,
   );
-  if (topicIds.length === 0 && catalog.unreadableCount > 0) {
+  const isUnknown = topicIds.length === 0 && abandoned.length === 0;
+  if (isUnknown && catalog.unreadableCount > 0) {
     const message = `The backup may have a deleted topic '${name}' in ${catalog.unreadableCount} recovery point(s) that are corrupt or have another key. Its objects stay until those expire.`;
     return failure('POLICY_VIOLATION', message);
   }
-  if (topicIds.length === 0) return failure('RESOURCE_NOT_FOUND', `The backup has no deleted topic '${name}'.`);
+  if (isUnknown) return failure('RESOURCE_NOT_FOUND', `The backup has no deleted topic '${name}'.`);
   let objectCount = 0;
-  for (const topicId of topicIds) {
+  for (const topicId of [...topicIds, ...abandoned]) {
     const marked = await store.put(PURGED_PREFIX + topicId, new Uint8Array(), { signal });
     if (!marked.ok) return storeFailure(marked.error);
     catalog.purged.add(topicId);
@@ -103,6 +121,11 @@ export async function purgeDeletedTopic(context: BackupContext, catalog: PointCa
       objectCount += keys.length;
     }
   }
+  const unmarked = await deleteIfOwner(
+    context,
+    abandoned.map((topicId) => copyMarkerKey(image, topicId)),
+  );
+  if (!unmarked.ok) return unmarked;
   context.platform.logger.info('purged the objects of a deleted topic', { topic: name, objectCount });
   return success({ topicCount: topicIds.length, objectCount });
 }

@@ -4,13 +4,14 @@ import { OBJECT_KEYS_MAX } from '@milena/platform';
 import { RESTORING_KEY } from '@milena/recovery-points';
 import { listObjects, topicPrefix } from '@milena/remote-log';
 import { listBackups, parseBackupKey } from '../format/backup-keys';
+import { copyMarkerKey } from '../format/copy-markers';
 import { MetadataBackup, type BackupTopic } from '../format/metadata-entries';
 import { pointTimeMs, pointTimeText } from '../format/point-keys';
 import type { KnownTopic, PointCatalog } from '../points/point-catalog';
 import { storeFailure } from '../store-failure';
 import { listPartitions, withoutRolledBack } from './list-partitions';
 import { keysOf, loadPoint, readNewest, type TopicsBackup } from './load-backup';
-import { TopicPlanner } from './plan-topics';
+import { TopicPlanner, type PlannedTopic } from './plan-topics';
 import type { RestorePass } from './restore-pass';
 import { backupSummary, checkDataLoss, type Summary } from './restore-summary';
 import { TopicRestorer } from './topic-restorer';
@@ -54,10 +55,8 @@ export async function restoreTopic(dryRun: RestorePass, catalog: PointCatalog): 
     const pass = { ...dryRun, isDryRun: false };
     restorer = new TopicRestorer(pass, point);
     outcome = checkDataLoss(pass);
-    if (outcome.ok) outcome = await restorer.restore([topic]);
-    // After a request whose response was lost, the topic may exist although the image lacks it.
-    const isAbsent = !restorer.hasCreated || (pass.image().topicByName(name)?.id ?? topic.id) !== topic.id;
-    if (!outcome.ok && isAbsent) await deleteCopies(pass, topic.id);
+    if (outcome.ok)
+      outcome = await (topic.kind === 'tiered' ? restoreTiered(pass, restorer, topic) : restorer.restore([topic]));
   }
   if (!outcome.ok) return outcome;
   const { groups, clampedCount } = restorer.offsets;
@@ -142,11 +141,29 @@ async function findWithoutPoint(pass: RestorePass, { topicId: id, name }: KnownT
   return success({ topic, metadata, timeMs: Math.floor(platform.clock.wallMs()), point: undefined });
 }
 
-/** Deletes what a failed restore has copied for a topic that was not created. Health reports what remains. */
-async function deleteCopies(pass: RestorePass, topicId: Uuid): Promise<void> {
+/** Until the topic exists, only a marker explains its objects. With it, a purge finds those that a failure leaves. */
+async function restoreTiered(pass: RestorePass, restorer: TopicRestorer, topic: PlannedTopic): Promise<Result<void>> {
+  const { store, signal, request } = pass;
+  const markerKey = copyMarkerKey(pass.image(), topic.id);
+  const marked = await store.put(markerKey, Buffer.from(request.topic), { signal });
+  if (!marked.ok) return storeFailure(marked.error);
+  const outcome = await restorer.restore([topic]);
+  // After a request whose response was lost, the topic may exist although the image lacks it.
+  const isAbsent = !restorer.hasCreated || (pass.image().topicByName(topic.name)?.id ?? topic.id) !== topic.id;
+  if (!outcome.ok && !(isAbsent && (await deleteCopies(pass, topic.id)))) return outcome;
+  const unmarked = await store.delete([markerKey], signal);
+  if (!unmarked.ok)
+    pass.platform.logger.warn('failed to delete the marker of a topic restore', { error: unmarked.error.message });
+  return outcome;
+}
+
+/** Deletes what a failed restore has copied for a topic that was not created. Returns whether nothing remains. */
+async function deleteCopies(pass: RestorePass, topicId: Uuid): Promise<boolean> {
   const listing = await listObjects(pass, topicPrefix(topicId));
-  for (const keys of listing.ok ? inBatches(listing.value.keys(), OBJECT_KEYS_MAX, () => 1) : []) {
+  if (!listing.ok) return false;
+  for (const keys of inBatches(listing.value.keys(), OBJECT_KEYS_MAX, () => 1)) {
     const deleted = await pass.store.delete(keys, pass.signal);
-    if (!deleted.ok) return;
+    if (!deleted.ok) return false;
   }
+  return true;
 }

@@ -236,6 +236,42 @@ describe('the restore of one topic', () => {
     cluster.objectService.inject({ operation: 'put', keyIncludes: '.manifest', fault: 'denied' });
     expect((await cluster.restore(request)).error?.code).toBe('KAFKA_STORAGE_ERROR');
     expect({ keys: cluster.topicKeys(), topic: cluster.log.image.topicByName('copy') }).toEqual({ keys: before });
+    expect(cluster.uploads('copies')).toEqual([]);
+  });
+
+  it('leaves copies to a purge if its broker stops, but not while it runs', async () => {
+    const cluster = await runningCluster();
+    const purge = (name: string) => cluster.time.resolve(cluster.backup().purgeDeletedTopic(name));
+    await deleteTopics(cluster);
+    const before = cluster.topicKeys('log').length;
+    cluster.objectService.inject({ operation: 'put', keyIncludes: '.manifest', latencyMs: 5_000 });
+    cluster.startRestore({ topic: TOPIC.name });
+    await cluster.time.runUntil(() => cluster.topicKeys('log').length === 2 * before, 10_000);
+    expect(await purge(TOPIC.name)).toMatchObject({ error: { message: expect.stringContaining('in progress') } });
+    cluster.kill(1);
+    cluster.objectService.clearFaults();
+    await cluster.start(1);
+    await cluster.time.advance(2 * RETENTION_MS);
+    expect(await purge('other')).toMatchObject({ error: { code: 'RESOURCE_NOT_FOUND' } });
+    expect(cluster.topicKeys('log')).toHaveLength(before);
+    expect(await purge(TOPIC.name)).toMatchObject({ ok: true });
+    expect([...cluster.topicKeys(), ...cluster.uploads('copies')]).toEqual([]);
+  });
+
+  it('keeps its copies in a purge once they are a topic, also a deleted one, although their marker has stayed', async () => {
+    const cluster = await runningCluster();
+    const purge = () => cluster.time.resolve(cluster.backup().purgeDeletedTopic(TOPIC.name));
+    cluster.objectService.inject({ operation: 'delete', keyIncludes: 'backup/copies/', fault: 'denied' });
+    await cluster.restore({ topic: TOPIC.name, newTopic: 'copy' });
+    cluster.objectService.clearFaults();
+    expect(cluster.uploads('copies')).toHaveLength(1);
+    expect(await purge()).toMatchObject({ error: { code: 'RESOURCE_NOT_FOUND' } });
+    cluster.log.append([{ type: 'RemoveTopicRecord', topicId: cluster.log.image.topicByName('copy')!.id }]);
+    await cluster.time.advance(100);
+    expect(await purge()).toMatchObject({ error: { code: 'RESOURCE_NOT_FOUND' } });
+    expect((await cluster.restore({ topic: 'copy' })).error).toBeUndefined();
+    expect(await cluster.records('copy')).toEqual(['0 null=a', '1 null=b']);
+    expect(cluster.uploads('copies')).toHaveLength(1);
   });
 
   it('is impossible after a purge, which deletes the objects at once and spares a live topic', async () => {

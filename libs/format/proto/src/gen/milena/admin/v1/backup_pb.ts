@@ -1184,9 +1184,9 @@ export const BackupService: GenService<{
     output: typeof VerifyBackupResponseSchema;
   },
   /**
-   * Deletes the records of all deleted topics with a name from the object store at once. This cannot be undone. Fails
-   * with RESOURCE_NOT_FOUND if the backup has no such topic. Requires the permissions of RestoreCluster, and
-   * DELETE on the topic.
+   * Deletes the records of all deleted topics with a name from the object store at once, and what interrupted restores
+   * have copied of them. This cannot be undone. Fails with RESOURCE_NOT_FOUND if the backup has no such topic. Requires
+   * the permissions of RestoreCluster, and DELETE on the topic.
    *
    * @generated from rpc milena.admin.v1.BackupService.PurgeDeletedTopic
    */
