@@ -146,6 +146,7 @@ export class BrokerNode {
       remoteStore: undefined,
       restoreStore: undefined,
       backupCipher: undefined,
+      oldBackupCipher: undefined,
       sourceAccess: undefined,
       platform,
       controllerChannel: channel(),

@@ -28,6 +28,27 @@ describe('openRemoteStores', () => {
     );
   });
 
+  it.each([
+    [{ 'remote.log.backup.encryption.key': '' }, 'remote.log.backup.encryption.key must not be empty'],
+    [{ 'remote.log.backup.encryption.old.key': 'old' }, 'old.key needs remote.log.backup.encryption.key'],
+  ])('rejects the keys %j', (keys, message) => {
+    expect(() => open('s3://bucket/a', 's3://bucket/b', true, keys)).toThrow(
+      expect.objectContaining({ message: expect.stringContaining(message), exitCode: 2 }),
+    );
+  });
+
+  it('opens with the old key of the backup what was sealed before the key was changed', async () => {
+    const withKeys = (keys: Record<string, string>) => open('s3://bucket/a', 's3://bucket/b', true, keys);
+    const before = withKeys({ 'remote.log.backup.encryption.key': 'old' });
+    const after = withKeys({
+      'remote.log.backup.encryption.key': 'new',
+      'remote.log.backup.encryption.old.key': 'old',
+    });
+    const sealed = await before.backupCipher!.seal(Buffer.from('text'), 'name');
+    expect(await after.backupCipher!.open(sealed, 'name')).toBeUndefined();
+    expect(await after.oldBackupCipher!.open(sealed, 'name')).toEqual(Buffer.from('text'));
+  });
+
   it('opens the store of each URL', () => {
     const { remoteStore, restoreStore } = open('s3://bucket/a', 's3://bucket/ab');
     expect([remoteStore?.url, restoreStore?.url]).toEqual(['s3://bucket/a', 's3://bucket/ab']);

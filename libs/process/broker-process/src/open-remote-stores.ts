@@ -3,13 +3,17 @@ import { readFileSync } from 'node:fs';
 import type { BrokerServerOptions } from '@milena/broker-server';
 import type { NodeConfig } from '@milena/config';
 import { openObjectStore } from '@milena/object-store';
-import type { ObjectStore } from '@milena/platform';
+import type { Cipher, ObjectStore } from '@milena/platform';
 import { createSecretCipher } from '@milena/platform-node';
 
-/** The object stores of a broker, and the cipher of its backups. All are undefined if tiered storage is disabled. */
-export type RemoteStores = Pick<BrokerServerOptions, 'remoteStore' | 'restoreStore' | 'backupCipher'>;
+/** The object stores of a broker, and the ciphers of its backups. All are undefined if tiered storage is disabled. */
+export type RemoteStores = Pick<
+  BrokerServerOptions,
+  'remoteStore' | 'restoreStore' | 'backupCipher' | 'oldBackupCipher'
+>;
 
 type UrlKey = 'remote.log.storage.url' | 'remote.log.restore.url';
+type SecretKey = 'remote.log.backup.encryption.key' | 'remote.log.backup.encryption.old.key';
 
 /** The exit code 2 stands for an invalid configuration, after which systemd does not restart the broker. */
 function invalidConfig(message: string): Error {
@@ -47,19 +51,27 @@ function openStore(server: NodeConfig['server'], key: UrlKey): ObjectStore | und
   }
 }
 
+function openCipher(server: NodeConfig['server'], key: SecretKey): Cipher | undefined {
+  const secret = server.string(key);
+  if (secret === '') throw invalidConfig(`${key} must not be empty`);
+  return secret === undefined ? undefined : createSecretCipher(secret);
+}
+
 /** Opens the configured object stores, without accessing them. Throws an error that names the config if one is invalid. */
 export function openRemoteStores({ server }: Pick<NodeConfig, 'server'>): RemoteStores {
   if (!server.boolean('remote.log.storage.system.enable'))
-    return { remoteStore: undefined, restoreStore: undefined, backupCipher: undefined };
+    return { remoteStore: undefined, restoreStore: undefined, backupCipher: undefined, oldBackupCipher: undefined };
   const remoteStore = openStore(server, 'remote.log.storage.url');
   const restoreStore = openStore(server, 'remote.log.restore.url');
   if (remoteStore === undefined)
     throw invalidConfig('remote.log.storage.system.enable=true needs remote.log.storage.url');
-  const secret = server.string('remote.log.backup.encryption.key');
-  if (secret === '') throw new Error('remote.log.backup.encryption.key must not be empty');
-  const backupCipher = secret === undefined ? undefined : createSecretCipher(secret);
-  if (restoreStore === undefined) return { remoteStore, restoreStore, backupCipher };
-  if (restoreStore.url === remoteStore.url) return { remoteStore, restoreStore: remoteStore, backupCipher };
+  const backupCipher = openCipher(server, 'remote.log.backup.encryption.key');
+  const oldBackupCipher = openCipher(server, 'remote.log.backup.encryption.old.key');
+  if (backupCipher === undefined && oldBackupCipher !== undefined)
+    throw invalidConfig('remote.log.backup.encryption.old.key needs remote.log.backup.encryption.key');
+  if (restoreStore === undefined) return { remoteStore, restoreStore, backupCipher, oldBackupCipher };
+  if (restoreStore.url === remoteStore.url)
+    return { remoteStore, restoreStore: remoteStore, backupCipher, oldBackupCipher };
   const both = `remote.log.restore.url=${restoreStore.url} and remote.log.storage.url=${remoteStore.url}`;
   if (restoreStore.url.split(':')[0] !== remoteStore.url.split(':')[0]) {
     throw invalidConfig(`${both} must both be in S3 or both be directories, because a restore copies within the store`);
@@ -67,5 +79,5 @@ export function openRemoteStores({ server }: Pick<NodeConfig, 'server'>): Remote
   if (remoteStore.url.startsWith(`${restoreStore.url}/`) || restoreStore.url.startsWith(`${remoteStore.url}/`)) {
     throw invalidConfig(`${both} must be equal, or else neither may contain the other`);
   }
-  return { remoteStore, restoreStore, backupCipher };
+  return { remoteStore, restoreStore, backupCipher, oldBackupCipher };
 }

@@ -88,6 +88,8 @@ export interface BrokerServerOptions {
   readonly restoreStore: ObjectStore | undefined;
   /** The cipher of `remote.log.backup.encryption.key`, if that key is set. */
   readonly backupCipher: Cipher | undefined;
+  /** The cipher of `remote.log.backup.encryption.old.key`, if that key is set. */
+  readonly oldBackupCipher: Cipher | undefined;
   /** Connects to the source clusters of mirror links. If it is undefined, every link reports an error. */
   readonly sourceAccess: SourceAccess | undefined;
   /** Called with the effective configuration whenever a per-broker or cluster-wide dynamic broker config changes. */
@@ -431,10 +433,19 @@ export class BrokerServer {
     if (this.remoteLogs === undefined) return undefined;
     const { remoteLogs } = this;
     const { store, ownership } = remoteLogs;
-    const { connector, restoreStore: source, backupCipher: cipher } = this.options;
+    const { connector, restoreStore: source, backupCipher: cipher, oldBackupCipher: oldCipher } = this.options;
     const { platform, config, image, controllerChannel, waitForMetadata, groups } = this.context;
     const broker = { platform, config, image, controllerChannel, waitForMetadata, connector, groups };
-    return new ClusterBackup({ ...broker, replicas: this.#replicas, store, source, cipher, ownership, remoteLogs });
+    return new ClusterBackup({
+      ...broker,
+      replicas: this.#replicas,
+      store,
+      source,
+      cipher,
+      oldCipher,
+      ownership,
+      remoteLogs,
+    });
   }
 
   #createMirrorCoordinator(): MirrorCoordinator {

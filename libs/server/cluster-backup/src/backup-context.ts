@@ -22,6 +22,8 @@ export interface BackupContext extends ControllerCaller {
   readonly source: ObjectStore | undefined;
   /** The cipher of `remote.log.backup.encryption.key`, if that is set. */
   readonly cipher: Cipher | undefined;
+  /** The cipher of `remote.log.backup.encryption.old.key`, if that is set. It only reads. */
+  readonly oldCipher?: Cipher | undefined;
   readonly ownership: {
     readonly state: string;
     /** Checks `store`, and resolves to whether this cluster may write there. `StoreOwnership` describes the methods. */
@@ -43,6 +45,11 @@ export interface BackupContext extends ControllerCaller {
 /** Whether the cluster is configured to be restored in place, by taking over the objects of its source. */
 export function isRestoredInPlace({ store, source }: BackupContext): boolean {
   return source?.url === store.url;
+}
+
+/** Returns a context that reads only what a restore can still read after the old key has been removed. */
+export function withoutOldKey<Context extends BackupContext>(context: Context): Context {
+  return { ...context, oldCipher: undefined };
 }
 
 /** Returns this broker's configuration including the dynamic configs of `image`. */

@@ -210,6 +210,12 @@ const BACKUP_KEYS = {
     sensitive: true,
     doc: 'Secret with which brokers encrypt the backup in the object store, and decrypt it for `milena restore`. All brokers need the same value.',
   },
+  'remote.log.backup.encryption.old.key': {
+    ...BACKUP,
+    type: 'password',
+    sensitive: true,
+    doc: 'The former remote.log.backup.encryption.key, with which brokers read the recovery points from before a change of the key. Remove it when those have expired.',
+  },
   'remote.log.restore.url': {
     ...BACKUP,
     type: 'string',

@@ -382,6 +382,7 @@ export class BrokerNode implements WatchedBroker {
       remoteStore: this.options.openRemoteStore?.(this.host, incarnation),
       restoreStore: this.options.openRestoreStore?.(this.host, incarnation),
       backupCipher: undefined,
+      oldBackupCipher: undefined,
       sourceAccess: {
         connector: () => packetConnectorOf(network.connector, platform.timers, KAFKA_PACKETS),
         scramHashes: () => {
@@ -390,10 +391,9 @@ export class BrokerNode implements WatchedBroker {
         cipher: undefined,
       },
       requestHandler: (context) => {
-        const { port } = this.options;
-        const groups = plantInGroups(context.groups, port);
-        const shares = plantInShares(context.shares, port);
-        const transactions = plantInTransactions(context.transactions, port);
+        const groups = plantInGroups(context.groups, this.options.port);
+        const shares = plantInShares(context.shares, this.options.port);
+        const transactions = plantInTransactions(context.transactions, this.options.port);
         const replicaManager = this.#writtenFirst?.watchAppends(context.replicaManager) ?? context.replicaManager;
         return createApiHandler({ ...context, replicaManager, groups, shares, transactions }, API_PORTS);
       },

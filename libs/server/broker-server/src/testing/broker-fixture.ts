@@ -5,11 +5,11 @@ import { fakeCipher } from './fake-cipher';
 
 /** Creates a complete broker for a `ClusterFixture`. */
 export function createBrokerServer(options: FixtureServerOptions, sourceAccess?: SourceAccess): BrokerServer {
-  const secret = options.config.server.string('remote.log.backup.encryption.key');
-  const backupCipher = secret === undefined ? undefined : fakeCipher(secret);
+  const cipherOf = (secret: string | undefined) => (secret === undefined ? undefined : fakeCipher(secret));
   return new BrokerServer({
     ...options,
-    backupCipher,
+    backupCipher: cipherOf(options.config.server.string('remote.log.backup.encryption.key')),
+    oldBackupCipher: cipherOf(options.config.server.string('remote.log.backup.encryption.old.key')),
     sourceAccess,
     requestHandler: () => () => Promise.resolve(undefined),
     registrar: undefined,

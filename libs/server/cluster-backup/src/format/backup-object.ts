@@ -18,7 +18,7 @@ const BLOCK_BYTES = 256 * 1024;
 /** An object is held in memory. The metadata of a million partitions takes about a fifth of this. */
 const OBJECT_BYTES_MAX = 1024 * 1024 * 1024;
 
-type Context = Pick<BackupContext, 'platform' | 'cipher' | 'signal'>;
+type Context = Pick<BackupContext, 'platform' | 'cipher' | 'oldCipher' | 'signal'>;
 
 /** Encodes the object `key` in time slices, and encrypts it if the broker has a key. */
 export async function encodeBackupObject(
@@ -86,7 +86,7 @@ function newBlock(): ByteWriter {
 
 /**
  * Downloads the object `key`, and passes its entries to `onEntry` in time slices. `onEntry` may throw MalformedInput. After
- * a failure, the caller must discard the entries. An object is `corrupt` also if the broker's key does not authenticate it.
+ * a failure, the caller must discard the entries. An object is `corrupt` also if no key of the broker authenticates it.
  */
 export async function readBackupObject(
   context: Context,
@@ -119,7 +119,7 @@ export async function readBackupObject(
 }
 
 async function readBlocks(
-  { platform, cipher }: Context,
+  { platform, cipher, oldCipher }: Context,
   key: string,
   reader: ByteReader,
   onEntry: (entry: Buffer) => void,
@@ -130,7 +130,9 @@ async function readBlocks(
     const crc = reader.uint32();
     const bytes = reader.bytes(length);
     if (crc32c(bytes) !== crc) throw new MalformedInput('its checksum does not match');
-    const plain = cipher === undefined ? bytes : await cipher.open(bytes, `${key}#${index}`);
+    const name = `${key}#${index}`;
+    const plain =
+      cipher === undefined ? bytes : ((await cipher.open(bytes, name)) ?? (await oldCipher?.open(bytes, name)));
     if (plain === undefined)
       throw new MalformedInput('it was altered, or written with another remote.log.backup.encryption.key');
     const block = new ByteReader(plain);

@@ -3,7 +3,7 @@ import { success, type Result, type Uuid } from '@milena/model';
 import { SerialQueue } from '@milena/platform';
 import { partitionKey, pointName, pointRank, type PartitionBackup } from '@milena/recovery-points';
 import { isObjectLost, listObjects, type RemoteError } from '@milena/remote-log';
-import type { BackupContext } from '../backup-context';
+import { withoutOldKey, type BackupContext } from '../backup-context';
 import { backupSegmentKey, listPoints, PURGED_PREFIX } from '../format/point-keys';
 import { readPoint, type RecoveryPoint } from '../format/recovery-point';
 import { storeFailure } from '../store-failure';
@@ -42,12 +42,15 @@ export class PointCatalog {
 
   constructor(private readonly context: BackupContext) {}
 
-  /** Returns what the last complete point of `image` has, by `partitionKey`. It is empty if that point is lost. */
+  /**
+   * Returns what the last complete point of `image` has, by `partitionKey`. It is empty if that point is lost, or has the
+   * old key: the next point must not continue such segments.
+   */
   async newestBackups(image: MetadataImage): Promise<Result<ReadonlyMap<string, PartitionBackup>>> {
     const name = completePoint(image);
     if (name === undefined) return success(new Map());
     if (this.#newest?.name === name) return success(this.#newest.backups);
-    const point = await readPoint(this.context, this.context.store, name);
+    const point = await readPoint(withoutOldKey(this.context), this.context.store, name);
     if (!point.ok) return isUnreadable(point.error) ? success(new Map()) : storeFailure(point.error);
     this.#add(point.value);
     const backups = new Map(Array.from(point.value.allPartitions(), (backup) => [partitionKey(backup), backup]));

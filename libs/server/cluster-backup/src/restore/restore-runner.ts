@@ -6,7 +6,7 @@ import type {
   StartRestoreRequest,
   StartRestoreResponse,
 } from '@milena/proto/broker/broker_backup';
-import type { BackupContext } from '../backup-context';
+import { withoutOldKey, type BackupContext } from '../backup-context';
 import type { PointCatalog } from '../points/point-catalog';
 import { restoreCluster } from './restore-cluster';
 import { RestoreReport } from './restore-report';
@@ -112,7 +112,7 @@ export class RestoreRunner {
         `Broker ${context.config.nodeId} has no remote.log.restore.url. Set it on all brokers.`,
       );
     const dryRun = { ...context, source, request, report, isDryRun: true };
-    if (request.verify) return verifyBackup(dryRun, catalog);
+    if (request.verify) return verifyBackup(withoutOldKey(dryRun), catalog);
     const summary = await (request.topic === '' ? restoreCluster(dryRun) : restoreTopic(dryRun, catalog));
     if (!summary.ok) return summary;
     // No point has the topic under its new id, so a restore of the cluster would bring a compacted one back empty.

@@ -103,7 +103,8 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
   readonly objectService: MemoryObjectService;
   /** The brokers that use another store than `remote.log.storage.url` from their next start on. */
   readonly storeUrls = new Map<number, string>();
-  readonly server: ServerConfig;
+  /** The configuration of each broker from its next start on. */
+  server: ServerConfig;
   readonly controller: ScriptedController;
   readonly #disks = new Map<number, FixtureDisk>();
   readonly #brokers = new Map<number, FixtureBroker<Server>>();

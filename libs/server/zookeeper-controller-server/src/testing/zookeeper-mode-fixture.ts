@@ -143,12 +143,8 @@ export class ZookeeperModeFixture {
       { name: 'INTERNAL', host, port: PEER_PORT, securityProtocol: 'PLAINTEXT' as const },
     ];
     const { clusterId, quorum } = this;
-    const common = {
-      platform,
-      connector: process.connector,
-      serviceHost,
-      onFatal: (error: Error) => void this.fatal.push(error),
-    };
+    const onFatal = (error: Error) => void this.fatal.push(error);
+    const common = { platform, connector: process.connector, serviceHost, onFatal };
     const node = createZookeeperNode({
       ...common,
       nodeId: id,
@@ -165,6 +161,7 @@ export class ZookeeperModeFixture {
       remoteStore: undefined,
       restoreStore: undefined,
       backupCipher: undefined,
+      oldBackupCipher: undefined,
       sourceAccess: undefined,
       config: {
         nodeId: id,
