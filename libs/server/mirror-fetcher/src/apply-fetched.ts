@@ -3,14 +3,23 @@ import { committedPrefix, lacksOffsets, mayHaveExpired, positionBeforeDivergence
 import { errorCode, failure, OFFSET_MAX, success, unreachable, type Result } from '@milena/model';
 import type { EpochEnd } from '@milena/replication';
 import type { LinkContext } from './link-context';
+import type { DeleteRetentionOf } from './read-delete-retention';
 import { reportExpiredTombstones, reportStop, reportToController, reportTruncation } from './report-to-controller';
 import type { FetchedPart, SessionEntry } from './source-fetch-session';
 
 const OFFSET_OUT_OF_RANGE = errorCode('OFFSET_OUT_OF_RANGE');
 const DONE = success(undefined);
 
-/** Applies one partition of a Fetch response to its mirror. After a failure the caller must retry the partition. */
-export function applyFetched(link: LinkContext, entry: SessionEntry, part: FetchedPart): Result<unknown> {
+/**
+ * Applies one partition of a Fetch response to its mirror. After a failure the caller must retry the partition.
+ * `retentionOf` is required if the records lack offsets.
+ */
+export function applyFetched(
+  link: LinkContext,
+  entry: SessionEntry,
+  part: FetchedPart,
+  retentionOf: DeleteRetentionOf | undefined,
+): Result<unknown> {
   const { mirrored, position } = entry;
   const { errorCode: code, divergingEpoch, highWatermark, logStartOffset, records } = part;
   mirrored.isConfirmed = false;
@@ -32,7 +41,7 @@ export function applyFetched(link: LinkContext, entry: SessionEntry, part: Fetch
   mirrored.sourceStartOffset = logStartOffset;
   mirrored.sourceEndOffset = highWatermark;
   mirrored.isConfirmed = true;
-  return records === null || records.length === 0 ? DONE : appendFetched(link, entry, records);
+  return records === null || records.length === 0 ? DONE : appendFetched(link, entry, records, retentionOf);
 }
 
 function probe({ mirrored, position }: SessionEntry, diverging: EpochEnd): Result<void> {
@@ -47,6 +56,7 @@ export function appendFetched(
   link: LinkContext,
   { mirrored, source, position }: Omit<SessionEntry, 'round'>,
   records: Buffer,
+  retentionOf: DeleteRetentionOf | undefined,
 ): Result<void> {
   const limits = { highWatermark: mirrored.sourceEndOffset, leaderEpoch: source.epoch };
   const committed = committedPrefix(records, limits);
@@ -57,9 +67,15 @@ export function appendFetched(
   }
   // The topic's cleanup.policy does not matter: the source's may have changed during a pause.
   const nowMs = link.context.platform.clock.wallMs();
-  if (mayHaveExpired(mirrored.tombstoneKnowledge(), nowMs) && lacksOffsets(committed, position.offset)) {
-    reportExpiredTombstones(link, mirrored);
-    return DONE;
+  const known = mirrored.tombstoneKnowledge();
+  if (retentionOf !== undefined && lacksOffsets(committed, position.offset)) {
+    const current = retentionOf(mirrored);
+    if (!current.ok) return current;
+    const deleteRetentionMs = Math.min(known.deleteRetentionMs, current.value);
+    if (mayHaveExpired({ ...known, deleteRetentionMs }, nowMs)) {
+      reportExpiredTombstones(link, mirrored);
+      return DONE;
+    }
   }
   const appended = mirrored.leader.append(committed);
   if (!appended.ok) return appended;

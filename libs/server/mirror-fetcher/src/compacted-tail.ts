@@ -6,6 +6,7 @@ import { failure, NO_TIMESTAMP, offset, OFFSET_MAX, success, type Offset, type R
 import { emptyBatch, encodeBatch, readBatchHeader } from '@milena/record-batch';
 import type { FetcherContext } from './fetcher-context';
 import type { MirroredPartition, SourceLeader } from './mirrored-partition';
+import { readDeleteRetention } from './read-delete-retention';
 import { SourceFetchSession, type FetchedPart } from './source-fetch-session';
 
 /** The most leader epochs that may have begun at the source since its last record. */
@@ -33,10 +34,16 @@ export async function findCompactedTails(
     const endOffset = offset(part.highWatermark);
     const epoch = await epochBefore(connection, { mirrored, source }, endOffset);
     if (!epoch.ok) return epoch;
+    const retentionOf = await readDeleteRetention(connection, [mirrored]);
     if (mirrored.source !== source) continue;
     const header = { baseOffset: offset(endOffset - 1), partitionLeaderEpoch: epoch.value, timestamp: NO_TIMESTAMP };
     const batch = encodeBatch({ ...header, records: [{ value: null }] });
-    mirrored.tail = { position, endOffset, batch: emptyBatch(batch, readBatchHeader(batch)) };
+    mirrored.tail = {
+      position,
+      endOffset,
+      batch: emptyBatch(batch, readBatchHeader(batch)),
+      retentionMs: retentionOf(mirrored),
+    };
     mirrored.lookup ??= 'compacted-tail';
   }
   return success(undefined);

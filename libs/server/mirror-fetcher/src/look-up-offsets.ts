@@ -121,10 +121,10 @@ function appendTail(link: LinkContext, { mirrored, source }: Lookup, newerOffset
   mirrored.lookup = undefined;
   mirrored.heldUntilMs = 0;
   if (tail?.position.offset !== mirrored.leader.logEndOffset) return;
-  const { position, endOffset, batch } = tail;
+  const { position, endOffset, batch, retentionMs } = tail;
   if (newerOffset >= position.offset && newerOffset < endOffset) return;
   mirrored.sourceEndOffset = Math.max(mirrored.sourceEndOffset, endOffset);
-  const appended = appendFetched(link, { mirrored, source, position }, batch);
+  const appended = appendFetched(link, { mirrored, source, position }, batch, () => retentionMs);
   if (!appended.ok) link.fail(mirrored, appended.error);
 }
 

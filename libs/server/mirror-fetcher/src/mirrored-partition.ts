@@ -1,7 +1,7 @@
 import type { mirrorFetcherRpcs } from '@milena/cluster-protocol';
 import type { MirrorCheckpoint, MirrorTopic } from '@milena/metadata';
 import { MirrorLag, type FetchPosition, type TombstoneKnowledge } from '@milena/mirror';
-import { topicPartitionName, type Endpoint, type Uuid } from '@milena/model';
+import { topicPartitionName, type Endpoint, type Result, type Uuid } from '@milena/model';
 import type { MirrorBlocker, MirrorLeader } from '@milena/replica-manager';
 import type { FetcherContext } from './fetcher-context';
 
@@ -30,6 +30,8 @@ interface CompactedTail {
   readonly endOffset: number;
   /** An empty batch with the last of these offsets and its leader epoch, such as a newer Kafka retains. */
   readonly batch: Buffer;
+  /** The source's `delete.retention.ms` after the fetch that returned no batch. */
+  readonly retentionMs: Result<number>;
 }
 
 /** What the leader of a mirror partition knows about its source partition, for one leader epoch. */

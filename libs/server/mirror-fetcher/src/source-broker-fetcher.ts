@@ -1,5 +1,6 @@
 import { responseResult, type BrokerConnection } from '@milena/kafka-client';
 import { fetch, metadata } from '@milena/kafka-protocol';
+import { lacksOffsets } from '@milena/mirror';
 import { failure, offset, success, type Endpoint, type Failure, type Result } from '@milena/model';
 import { BackgroundTask, TimeSlicer } from '@milena/platform';
 import { applyFetched } from './apply-fetched';
@@ -7,6 +8,7 @@ import { findCompactedTails } from './compacted-tail';
 import type { LinkContext } from './link-context';
 import { lookUpOffsets } from './look-up-offsets';
 import type { MirroredPartition } from './mirrored-partition';
+import { readDeleteRetention, type DeleteRetentionOf } from './read-delete-retention';
 import { reportCheckpoint } from './report-to-controller';
 import { SourceFetchSession, type FetchedPart, type SessionEntry } from './source-fetch-session';
 import { metadataRequest, SourceMetadata } from './source-metadata';
@@ -32,6 +34,8 @@ interface Fetched {
   readonly throttleTimeMs: number;
   /** The source's topics after the fetch, if the request identified them by name. */
   readonly topics: SourceMetadata | undefined;
+  /** The source's `delete.retention.ms` after the fetch, if the records of any partition lack offsets. */
+  readonly retentionOf: DeleteRetentionOf | undefined;
 }
 
 /** Fetches the partitions of one link that one source broker leads, with one request in flight. */
@@ -179,7 +183,11 @@ export class SourceBrokerFetcher {
     // A broker that throttles a Fetch request responds with no partitions (KIP-219).
     const isThrottled = throttleTimeMs > 0 && parts.size === 0;
     const omission = isThrottled ? 'throttled' : request.sessionEpoch > 0 ? 'unchanged' : 'error';
-    const fetched = { parts, omission, throttleTimeMs, topics: undefined } as const;
+    const compacted = [...parts].flatMap(([{ mirrored, position }, { records }]) =>
+      records !== null && lacksOffsets(records, position.offset) ? mirrored : [],
+    );
+    const retentionOf = compacted.length === 0 ? undefined : await readDeleteRetention(connection, compacted);
+    const fetched = { parts, omission, throttleTimeMs, topics: undefined, retentionOf } as const;
     if (parts.size === 0 || connection.supports(fetch, TOPIC_IDS_SINCE)) return success(fetched);
     // Topic ids are never reused. So a topic that has the id now also had it during the fetch.
     const confirmed = await connection.request(
@@ -189,7 +197,11 @@ export class SourceBrokerFetcher {
     return confirmed.ok ? success({ ...fetched, topics: new SourceMetadata(confirmed.value) }) : confirmed;
   }
 
-  async #apply({ parts, topics }: Fetched): Promise<{ readonly bytes: number; readonly hasBacklog: boolean }> {
+  async #apply({
+    parts,
+    topics,
+    retentionOf,
+  }: Fetched): Promise<{ readonly bytes: number; readonly hasBacklog: boolean }> {
     const slicer = new TimeSlicer(this.link.context.platform);
     let bytes = 0;
     let bytesAtPause = 0;
@@ -204,7 +216,7 @@ export class SourceBrokerFetcher {
       const { mirrored, source, position } = entry;
       if (mirrored.source !== source) continue;
       const topic = topics?.topicOf(mirrored);
-      const applied = topic?.ok === false ? topic : applyFetched(this.link, entry, part);
+      const applied = topic?.ok === false ? topic : applyFetched(this.link, entry, part, retentionOf);
       if (!applied.ok) this.#fail(entry, applied.error);
       if (!mirrored.isConfirmed) continue;
       hasMore ||= mirrored.leader.logEndOffset < part.highWatermark;

@@ -28,7 +28,7 @@ export async function checkTombstones(round: LocalRound, topics: readonly LinkTo
       if (status !== undefined && status.logEndOffset > status.logStartOffset) lagMs = Math.max(lagMs, status.lagMs);
     }
     if (lagMs <= retentionMs / 2) continue;
-    const message = `Topic '${name}' is ${lagMs} ms behind, and its delete.retention.ms is ${retentionMs}. Near that lag, a partition stops, because the source may remove tombstones before they are mirrored. Raise that config in the source cluster.`;
+    const message = `Topic '${name}' is ${lagMs} ms behind, and its delete.retention.ms is ${retentionMs}. Near that lag, a partition stops, because the source may remove tombstones before they are mirrored. Resume the topic, or remove the cause of the lag.`;
     round.warn({ kind: 'tombstones-at-risk', topic: name, message });
   }
   return success(undefined);

@@ -1,5 +1,5 @@
-import { fetch } from '@milena/kafka-protocol';
-import { NO_EPOCH, timestampMs, ZERO_OFFSET } from '@milena/model';
+import { describeConfigs, fetch } from '@milena/kafka-protocol';
+import { errorCode, NO_EPOCH, timestampMs, ZERO_OFFSET } from '@milena/model';
 import { batchesOf, encodeBatch } from '@milena/record-batch';
 import { replicaOn, TOPIC } from '@milena/replica-manager/testing';
 import { CoordinatedLink } from '../../testing/coordinated-link';
@@ -78,6 +78,27 @@ describe('a compacted mirror', () => {
 
     await pause(10_000, () => fixture.changePartition({ leader: 3 - fixture.partition.leader }));
     expect(stop()).toMatchObject({ reason: 'tombstones-expired', offset: 7 });
+  });
+
+  it('stops if the source has lowered delete.retention.ms since the last sync', async () => {
+    const { fixture, stop, pause } = await start(60_000);
+    const resource = { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: TOPIC.name } as const;
+    await pause(2_000, () => fixture.source.log.append([{ ...resource, name: 'delete.retention.ms', value: '1000' }]));
+    expect(stop()).toMatchObject({ reason: 'tombstones-expired', offset: 3 });
+  });
+
+  it("appends no compacted records while it may not read the source's delete.retention.ms", async () => {
+    const { fixture, stop, pause } = await start(60_000);
+    fixture.rewrite(describeConfigs, (response) => ({
+      results: response.results.map((each) => ({ ...each, errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED') })),
+    }));
+    await pause(1_000);
+    expect(fixture.broker(1).server.mirrorFetchers.describe({ linkId: '', topicIds: [] })).toMatchObject([
+      { logEndOffset: 3, error: expect.stringContaining('DESCRIBE_CONFIGS') },
+    ]);
+    fixture.rewrite(describeConfigs, undefined);
+    await fixture.time.advance(5_000);
+    expect([stop(), fixture.latest(1)?.offset]).toEqual([undefined, 5]);
   });
 
   it('continues after a long pause if the source has compacted nothing', async () => {
