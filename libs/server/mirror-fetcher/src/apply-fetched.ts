@@ -25,6 +25,11 @@ export function applyFetched(
   mirrored.isConfirmed = false;
   if (code !== 0 && code !== OFFSET_OUT_OF_RANGE) return responseResult(part);
   if (code === 0 && divergingEpoch !== null && divergingEpoch.endOffset >= 0) return probe(entry, divergingEpoch);
+  // Such a response has not compared the logs, and a follower cannot be used, because it may lag behind the mirror.
+  if (code === 0 && part.preferredReadReplica >= 0) {
+    const message = `the source redirects the fetch to its broker ${part.preferredReadReplica}, but a mirror fetches only from leaders; check the source's replica.selector.class`;
+    return failure('UNKNOWN_SERVER_ERROR', message);
+  }
   if (position.offset < mirrored.leader.logEndOffset) {
     reportTruncation(link, mirrored, position.offset, logStartOffset);
     return DONE;

@@ -292,6 +292,7 @@ describe('fetching a mirror partition', () => {
     ['a log start above the fetch offset', (part) => ({ ...part, logStartOffset: 2 }), 'log start offset 2'],
     ['a huge high watermark', (part) => ({ ...part, highWatermark: Number.MAX_SAFE_INTEGER }), 'high watermark'],
     ['another partition', (part) => ({ ...part, partitionIndex: 7 }), 'lacks events-0'],
+    ['a redirect to a follower', (part) => ({ ...part, records: null, preferredReadReplica: 2 }), 'redirects'],
     ['a false divergence', (part) => ({ ...part, divergingEpoch: { epoch: 5, endOffset: 0 } }), 'no divergence'],
     ['a false range error', (part) => ({ ...part, errorCode: errorCode('OFFSET_OUT_OF_RANGE') }), 'although it has'],
   ])('changes nothing after %s, and retries', async (_name, change, error) => {
