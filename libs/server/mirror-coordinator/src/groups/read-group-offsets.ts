@@ -3,10 +3,11 @@ import type { LinkTopic } from '@milena/mirror';
 import { errorInfo, type Endpoint, type Failure } from '@milena/model';
 import type { Round } from '../round/round';
 import { describeSource, sourceTopicOf, type SourceCluster } from '../source/describe-source';
+import { readSourceEnds } from '../source/read-source-ends';
 import { fetchSourceOffsets, listSourceGroups, type SourceOffset } from '../source/source-groups';
 
-/** Limit on groups times partitions in a read of stable offsets. 10,000 of each would be gigabytes. */
-const NAMED_PARTITIONS_MAX = 250_000;
+/** Above this many groups times partitions, a read of stable offsets tries not to name them all. */
+const LARGE_PAIR_COUNT = 250_000;
 
 /** Which offsets to read. */
 interface GroupQuery {
@@ -48,8 +49,9 @@ export async function readGroupOffsets(round: Round, query: GroupQuery): Promise
   for (const groupId of listed.error === undefined ? query.knownGroupIds : [])
     if (isSelected(groupId) && !listed.groups.has(groupId))
       for (const broker of source.brokers.values()) candidates.push([groupId, broker]);
-  const namingGroupIds = new Set(requireStable ? likeliestToCommit(listed.groups, query) : []);
-  const fetched = await fetchSourceOffsets(client, candidates, { topics, requireStable, namingGroupIds });
+  const pairCount = candidates.length * [...topics.values()].reduce((sum, each) => sum + each.partitionCount, 0);
+  const namesPartitions = requireStable && (pairCount <= LARGE_PAIR_COUNT || (await mayHaveOpenCommits(round, source)));
+  const fetched = await fetchSourceOffsets(client, candidates, { topics, requireStable, namesPartitions });
 
   // Offsets name their topic, so they may be those of a topic that has been re-created since `source` was read.
   const after = await describeSource(client, [
@@ -78,15 +80,17 @@ export async function readGroupOffsets(round: Round, query: GroupQuery): Promise
   return { groups, error };
 }
 
-/** Returns as many groups as `NAMED_PARTITIONS_MAX` allows: first those with members, then those without known offsets. */
-function likeliestToCommit(
-  groups: ReadonlyMap<string, { readonly hasMembers: boolean }>,
-  { topics, knownGroupIds }: GroupQuery,
-): readonly string[] {
-  const partitionCount = [...topics.values()].reduce((sum, each) => sum + each.partitionCount, 0);
-  const rank = (groupId: string) => (groups.get(groupId)?.hasMembers === true ? 0 : knownGroupIds.has(groupId) ? 2 : 1);
-  const ranked = [...groups.keys()].sort((left, right) => rank(left) - rank(right));
-  return ranked.slice(0, Math.ceil(NAMED_PARTITIONS_MAX / partitionCount));
+/** False only if the source shows that its offsets topic has no open transaction, which needs DESCRIBE on that topic. */
+async function mayHaveOpenCommits({ client }: Round, source: SourceCluster): Promise<boolean> {
+  const topic = source.topics.get(OFFSETS_TOPIC);
+  if (topic?.ok !== true) return true;
+  const topics = new Map([[OFFSETS_TOPIC, topic.value]]);
+  // The high watermarks come first, so that commits outside of transactions cannot look like an open one.
+  const ends = await readSourceEnds({ client, source }, topics, 'high-watermark');
+  const stable = await readSourceEnds({ client, source }, topics, 'last-stable-offset');
+  if (ends.error !== undefined || stable.error !== undefined) return true;
+  const stableOffsets = stable.offsets.get(OFFSETS_TOPIC) ?? [];
+  return ends.offsets.get(OFFSETS_TOPIC)?.some((end, index) => (stableOffsets[index] ?? -1) < end) ?? true;
 }
 
 const ADVICE = "Grant the link's user DESCRIBE on the group, or exclude the group from the link.";

@@ -31,10 +31,10 @@ interface OffsetQuery {
   /** Whether a group fails with UNSTABLE_OFFSET_COMMIT while a transaction commits one of its offsets (KIP-447). */
   readonly requireStable: boolean;
   /**
-   * The groups for which all partitions of `topics` are named. Otherwise the source reports only partitions that have a
-   * committed offset, and so hides a transaction that commits the first one.
+   * Whether all partitions of `topics` are named for each group. Otherwise the source reports only partitions that have
+   * a committed offset, and so hides a transaction that commits the first one.
    */
-  readonly namingGroupIds: ReadonlySet<string>;
+  readonly namesPartitions: boolean;
 }
 
 /** Results by group id. `error` is set if groups may be missing. */
@@ -99,15 +99,14 @@ export async function fetchSourceOffsets(
   }
   const groups = new Map<string, Result<readonly SourceOffset[]>>();
   let error: Failure | undefined;
-  const named = [...(query.namingGroupIds.size > 0 ? query.topics : [])].map(([name, { partitionCount }]) => ({
+  const named = [...(query.namesPartitions ? query.topics : [])].map(([name, { partitionCount }]) => ({
     name,
     partitionIndexes: Array.from({ length: partitionCount }, (_, index) => index),
   }));
   const namedWeight = named.reduce((sum, each) => sum + each.partitionIndexes.length, 0) / PARTITIONS_PER_GROUP;
-  const requestOf = (groupId: string) => ({ groupId, topics: query.namingGroupIds.has(groupId) ? named : null });
-  const weightOf = ({ topics }: GroupRequest) => (topics === null ? 1 : Math.max(1, namedWeight));
+  const requestOf = (groupId: string) => ({ groupId, topics: query.namesPartitions ? named : null });
   const fetchFrom = async ([broker, groupIds]: readonly [Endpoint, readonly string[]]): Promise<void> => {
-    for (const batch of inBatches(groupIds.map(requestOf), GROUPS_PER_REQUEST, weightOf)) {
+    for (const batch of inBatches(groupIds.map(requestOf), GROUPS_PER_REQUEST, () => Math.max(1, namedWeight))) {
       const fetched = await client.withBroker(broker, 'group', (each) => fetchBatch(each, batch, query));
       if (!fetched.ok) {
         error ??= prefixed('Cannot fetch group offsets from the source', fetched.error);

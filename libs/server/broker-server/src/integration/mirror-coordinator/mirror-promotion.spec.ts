@@ -1,4 +1,5 @@
 import { listGroups, metadata, offsetFetch } from '@milena/kafka-protocol';
+import { OFFSETS_TOPIC, type MetadataRecord } from '@milena/metadata';
 import { errorCode, type ErrorName, type ProducerId } from '@milena/model';
 import { createRecordingTracer } from '@milena/platform/testing';
 import { endTransaction, testUuid, TOPIC, writeInTransaction } from '@milena/replica-manager/testing';
@@ -24,6 +25,72 @@ function failGroups(fixture: CoordinatedLink, error: ErrorName): void {
     groups: response.groups.map((each) => ({ ...each, errorCode: errorCode(error) })),
   }));
 }
+
+/** Commits the first offset of group `g` in a transaction at the source. Returns a function that commits that. */
+async function holdFirstOffset(fixture: CoordinatedLink) {
+  const groups = await fixture.groupsOf(fixture.source, 'g');
+  const transaction = { producerId: 7 as ProducerId, producerEpoch: 0 };
+  const topics = [{ topic: TOPIC.name, partitions: [{ partition: 0, offset: 2, leaderEpoch: -1, metadata: '' }] }];
+  await fixture.time.resolve(
+    groups.commitOffsets({ groupId: 'g', generationId: -1, memberId: '', topics, transaction }),
+  );
+  const end = { ...transaction, outcome: 'commit', coordinatorEpoch: 0, endsEpoch: false } as const;
+  return () => fixture.time.resolve(groups.endTransaction(groups.partitionFor('g'), end, 1_000));
+}
+
+/** Starts a link with 50 partitions, whose source lists 5,001 more groups with members. */
+async function startLarge(): Promise<CoordinatedLink> {
+  const fixture = await CoordinatedLink.start({ config: { 'mirror.sync.interval.ms': '600000' } });
+  const { source } = fixture;
+  const partition = source.topicRecords([1])[1];
+  source.log.append(
+    Array.from({ length: 49 }, (_, index) => ({ ...partition, partitionId: index + 1 }) as MetadataRecord),
+  );
+  const groups = await fixture.groupsOf(source, 'g');
+  await fixture.link();
+  const offsetsTopic = source.log.image.topicByName(OFFSETS_TOPIC)!;
+  const others = Array.from({ length: 5_001 }, (_, index) => ({
+    groupId: `other${index}`,
+    protocolType: 'consumer',
+    groupState: 'Stable',
+  }));
+  fixture.rewrite(listGroups, (response, brokerId) => ({
+    ...response,
+    groups: [
+      ...response.groups,
+      ...others.filter(({ groupId }) => offsetsTopic.partition(groups.partitionFor(groupId))?.leader === brokerId),
+    ],
+  }));
+  return fixture;
+}
+
+describe('a promotion of more than 250,000 pairs of a group and a partition', () => {
+  it.each([
+    ['shows', ''],
+    ['hides', OFFSETS_TOPIC],
+  ])("waits for a transaction with a group's first offset if the source %s its offsets topic", async (_, hidden) => {
+    const fixture = await startLarge();
+    fixture.rewrite(metadata, (response) => ({
+      ...response,
+      topics: response.topics.filter(({ name }) => name !== hidden),
+    }));
+    const commit = await holdFirstOffset(fixture);
+    fixture.promote({ idleMs: 0 });
+    await fixture.rounds(2);
+    expect(fixture.status.promotions).toMatchObject([{ message: expect.stringContaining("group 'g'") }]);
+    await commit();
+    expect(await promoted(fixture)).toBe(true);
+    expect(await fixture.committed('g')).toBe('2');
+  });
+
+  it('does not request every pair if the offsets topic of the source has no open transaction', async () => {
+    const fixture = await startLarge();
+    fixture.promote({ idleMs: 0 });
+    expect(await promoted(fixture)).toBe(true);
+    const sizes = fixture.requests.flatMap(({ apiKey, bytes }) => (apiKey === offsetFetch.key ? bytes : []));
+    expect(sizes.reduce((sum, each) => sum + each)).toBeLessThan(250_000);
+  });
+});
 
 describe('a promotion', () => {
   it('waits for producers and transactions, is one trace, and is followed by a report of later records', async () => {
@@ -114,17 +181,11 @@ describe('a promotion', () => {
     const fixture = await CoordinatedLink.start();
     fixture.limitVersion(offsetFetch, version);
     await fixture.link();
-    const groups = await fixture.groupsOf(fixture.source, 'g');
-    const transaction = { producerId: 7 as ProducerId, producerEpoch: 0 };
-    const topics = [{ topic: TOPIC.name, partitions: [{ partition: 0, offset: 2, leaderEpoch: -1, metadata: '' }] }];
-    await fixture.time.resolve(
-      groups.commitOffsets({ groupId: 'g', generationId: -1, memberId: '', topics, transaction }),
-    );
+    const commit = await holdFirstOffset(fixture);
     fixture.promote({ idleMs: 0 });
     await fixture.rounds(3);
     expect(waitingFor(fixture)).toEqual(['group-offsets']);
-    const end = { ...transaction, outcome: 'commit', coordinatorEpoch: 0, endsEpoch: false } as const;
-    await fixture.time.resolve(groups.endTransaction(groups.partitionFor('g'), end, 1_000));
+    await commit();
     expect(await promoted(fixture)).toBe(true);
     expect(await fixture.committed('g')).toBe('2');
   });
