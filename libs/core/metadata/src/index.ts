@@ -122,6 +122,7 @@ export {
   type MirrorStop,
   type MirrorTopic,
   type MirrorTopicState,
+  type MirrorTruncation,
 } from './mirror/mirror-topic';
 export { isReadOnlyMirrorName } from './mirror/is-read-only-mirror-name';
 export {

@@ -219,6 +219,7 @@ const LOG: readonly MetadataRecord[] = [
     partitionId: 0,
     stop: { reason: 'invalid-batch', offset: offset(4), endOffset: offset(5), message: 'magic 1' },
     truncation: { leaderEpoch: 6, offset: offset(7) },
+    earlierTruncations: [{ leaderEpoch: 2, offset: offset(3) }],
     missedOffsetCount: 8,
     missedEndOffset: offset(9),
     truncatedOffsetCount: 10,

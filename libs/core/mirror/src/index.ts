@@ -21,7 +21,7 @@ export { INITIAL_CONFIG_KEYS, initialConfigs, planConfigs, type SourceConfig } f
 export { promotionObstacle, type PromotedPartition, type PromotionObstacle } from './sync/promotion-obstacle';
 export { reservedTopicError } from './reserved-topic-error';
 export { followsSource, linkTopics, type LinkTopic } from './link-topics';
-export { predatesTruncation, truncatedOffsets, truncationEpoch, type TruncatedOffsets } from './sync/truncated-offsets';
+export { rewoundOffset, truncatedPartitions, truncationEpoch } from './sync/truncated-offsets';
 export { PREFLIGHT_CONFIG_KEYS } from './preflight/config-findings';
 export { incompleteCheckFinding, sourceUnavailableFinding, type PreflightFinding } from './preflight/finding';
 export { preflightFindings } from './preflight/preflight-findings';

@@ -111,11 +111,16 @@ export class ActiveCoordinator extends ReplicatedCoordinator<GroupsImage, Coordi
    * still returns stale offsets, in Kafka too.
    */
   async fetchOffsets(request: FetchOffsetsRequest): Promise<FetchOffsetsResponse> {
-    if (request.requireStable !== true) return fetchOffsets(this.committed, request);
-    const fetched = await this.state.submit(
-      (latest) => ({ records: [], respond: () => fetchOffsets(latest, request) }),
-      { operation: 'offset fetch', timeoutMs: this.parts.commitTimeoutMs, startTrace: undefined },
-    );
+    const fetchFrom = (image: GroupsImage) =>
+      fetchOffsets(image, request, (partition, committed) =>
+        this.parts.environment.rewoundOffset(partition, committed),
+      );
+    if (request.requireStable !== true) return fetchFrom(this.committed);
+    const fetched = await this.state.submit((latest) => ({ records: [], respond: () => fetchFrom(latest) }), {
+      operation: 'offset fetch',
+      timeoutMs: this.parts.commitTimeoutMs,
+      startTrace: undefined,
+    });
     if (fetched.ok) return fetched.value;
     // Old clients retry OffsetFetch after NOT_COORDINATOR, but not after the usual error for a timeout (KAFKA-17267).
     const { code } = fetched.error;

@@ -1,9 +1,11 @@
 import type { BrokerConfig } from '@milena/broker-lifecycle';
 import { listItems } from '@milena/config-schema';
 import { GroupConfigs } from '@milena/coordinator-runtime';
+import type { CommittedOffset } from '@milena/group-metadata';
 import type { ConsumerGroupTimes, ShareGroupSettings, StreamsGroupTimes, TopicsView } from '@milena/groups';
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
-import { truncationEpoch } from '@milena/mirror';
+import { rewoundOffset, truncationEpoch } from '@milena/mirror';
+import type { TopicPartition } from '@milena/model';
 
 /** Supplies the group coordinator with topics and group configs from this broker's current metadata. */
 export class GroupEnvironment {
@@ -29,6 +31,12 @@ export class GroupEnvironment {
     const image = this.image();
     if (this.#topics?.image !== image) this.#topics = { image, view: this.#viewOf(image) };
     return this.#topics.view;
+  }
+
+  /** Returns the offset that replaces a committed one whose records a mirror has truncated; otherwise undefined. */
+  rewoundOffset({ topic, partition }: TopicPartition, committed: CommittedOffset): number | undefined {
+    const image = this.image();
+    return rewoundOffset(image, { topicId: image.topicByName(topic)?.id ?? '', partition }, committed);
   }
 
   /** Returns the timing configuration of a consumer group (KIP-848). */

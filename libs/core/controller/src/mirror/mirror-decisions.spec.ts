@@ -250,6 +250,17 @@ describe('the state of a partition', () => {
     expect(cluster.image.mirrorPartition(cluster.idOf('t'), 0)?.cutover).toEqual(cutover);
   });
 
+  it('retains 16 earlier truncations, of which the first stands for all older ones', () => {
+    const reports = Array.from({ length: 18 }, (_, index) => `report t-0 truncated:${10 + index}..50`);
+    const cluster = new Cluster('update-link prod follows', 'sync prod t 1', ...reports);
+    cluster.commit(cluster.change({ action: 'failover', cutovers: [] }));
+    const later = Array.from({ length: 15 }, (_, index) => ({ leaderEpoch: 4 + index, offset: 13 + index }));
+    expect(cluster.image.mirrorPartition(cluster.idOf('t'), 0)).toMatchObject({
+      truncation: undefined,
+      earlierTruncations: [{ leaderEpoch: 3, offset: 10 }, ...later],
+    });
+  });
+
   it.each(['missed:5..5', 'missed:9..5', 'truncated:5..5'])('records no loss for %s', (event) => {
     const cluster = new Cluster('update-link prod follows', 'sync prod t 1', `report t-0 ${event}`);
     const noLoss = { missedOffsetCount: 0, truncatedOffsetCount: 0, lastLossAtMs: -1 };

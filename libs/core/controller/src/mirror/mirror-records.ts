@@ -7,6 +7,7 @@ import {
   type MirrorPartition,
   type MirrorStop,
   type MirrorTopic,
+  type MirrorTruncation,
 } from '@milena/metadata';
 import { minOffset, NO_OFFSET, type Uuid } from '@milena/model';
 import { CHANGES_PER_PART } from '../partitions/decision-part';
@@ -19,6 +20,8 @@ export interface PartitionKey {
 
 type TopicChange = Pick<MirrorTopic, 'state' | 'changedAtMs'> &
   Partial<Pick<MirrorTopic, 'failure' | 'promotion' | 'firstWritableEpoch'>>;
+
+const EARLIER_TRUNCATIONS_MAX = 16;
 
 const UNKNOWN_CUTOVER: MirrorCutover = {
   mirrorEndOffset: NO_OFFSET,
@@ -72,7 +75,7 @@ export function truncationRecords(
     { type: 'PartitionChangeRecord', ...key, leaderEpoch },
     partitionRecord(image, key, {
       stop: undefined,
-      truncation: { leaderEpoch, offset },
+      ...replaceTruncation(image, key, { leaderEpoch, offset }),
       // The source may reuse the truncated offsets, which can then be missed again.
       missedEndOffset: minOffset(missedEndOffset, offset),
       ...(endOffset > offset && {
@@ -81,6 +84,24 @@ export function truncationRecords(
       }),
     }),
   ];
+}
+
+/**
+ * Replaces the order to truncate, and retains the former one for the coordinators of groups, which may be down. Beyond
+ * the limit, the two oldest become one that moves back every group offset at least as far as they did.
+ */
+function replaceTruncation(
+  image: MetadataImage,
+  key: PartitionKey,
+  truncation: MirrorTruncation | undefined,
+): Partial<MirrorPartition> {
+  const { truncation: former, earlierTruncations = [] } = partitionState(image, key);
+  if (former === undefined) return { truncation };
+  const all = [...earlierTruncations, former];
+  const [oldest, next, ...rest] = all;
+  if (all.length <= EARLIER_TRUNCATIONS_MAX || oldest === undefined || next === undefined)
+    return { truncation, earlierTruncations: all };
+  return { truncation, earlierTruncations: [{ ...next, offset: minOffset(oldest.offset, next.offset) }, ...rest] };
 }
 
 /** Adds counts of offsets. The source chooses its offsets, and no node could read a record with a larger sum. */
@@ -107,7 +128,11 @@ export function writableRecords(
       const cutover = cutovers[partitionId] ?? UNKNOWN_CUTOVER;
       return [
         { type: 'PartitionChangeRecord', topicId, partitionId, leaderEpoch },
-        partitionRecord(image, { topicId, partitionId }, { stop: undefined, truncation: undefined, cutover }),
+        partitionRecord(
+          image,
+          { topicId, partitionId },
+          { stop: undefined, ...replaceTruncation(image, { topicId, partitionId }, undefined), cutover },
+        ),
       ];
     }),
   ];

@@ -1,13 +1,20 @@
 import type { CommittedOffset, GroupImage, GroupsImage } from '@milena/group-metadata';
-import { NO_EPOCH, type ErrorName, type TopicPartitions } from '@milena/model';
+import { NO_EPOCH, type ErrorName, type TopicPartition, type TopicPartitions } from '@milena/model';
 import type { FetchedOffset, FetchOffsetsRequest, FetchOffsetsResponse } from '../offset-requests';
 import { groupMembership } from './group-membership';
+
+/** Returns the offset that replaces a committed one whose records a mirror has truncated; otherwise undefined. */
+type Rewind = (topicPartition: TopicPartition, committed: CommittedOffset) => number | undefined;
 
 /**
  * Handles OffsetFetch. The caller must not send the response before the image's records are committed, so that a
  * returned offset is never rolled back.
  */
-export function fetchOffsets(image: GroupsImage, request: FetchOffsetsRequest): FetchOffsetsResponse {
+export function fetchOffsets(
+  image: GroupsImage,
+  request: FetchOffsetsRequest,
+  rewind: Rewind = () => undefined,
+): FetchOffsetsResponse {
   const { groupId, requireStable = false } = request;
   const group = image.group(groupId);
   const known = group?.offsets;
@@ -20,7 +27,9 @@ export function fetchOffsets(image: GroupsImage, request: FetchOffsetsRequest): 
       topic,
       partitions: partitions.map((partition) => {
         const isUnstable = requireStable && image.isPending(groupId, topic, partition);
-        return isUnstable ? unstable(partition) : fetched(partition, known?.get(topic)?.get(partition));
+        return isUnstable
+          ? unstable(partition)
+          : fetched({ topic, partition }, known?.get(topic)?.get(partition), rewind);
       }),
     })),
   };
@@ -46,8 +55,15 @@ function unstable(partition: number): FetchedOffset {
   return { partition, offset: -1, leaderEpoch: NO_EPOCH, metadata: '', error: 'UNSTABLE_OFFSET_COMMIT' };
 }
 
-function fetched(partition: number, committed: CommittedOffset | undefined): FetchedOffset {
-  if (committed === undefined) return { partition, offset: -1, leaderEpoch: NO_EPOCH, metadata: '', error: 'NONE' };
+function fetched(
+  topicPartition: TopicPartition,
+  committed: CommittedOffset | undefined,
+  rewind: Rewind,
+): FetchedOffset {
+  const { partition } = topicPartition;
+  const rewound = committed && rewind(topicPartition, committed);
+  if (committed === undefined || rewound !== undefined)
+    return { partition, offset: rewound ?? -1, leaderEpoch: NO_EPOCH, metadata: '', error: 'NONE' };
   const { offset, leaderEpoch, metadata } = committed;
   return { partition, offset, leaderEpoch, metadata, error: 'NONE' };
 }

@@ -73,11 +73,19 @@ export interface MirrorCheckpoint {
   readonly isAccepted: boolean;
 }
 
+/** An order to truncate a mirror partition. The leader of exactly `leaderEpoch` follows it before it begins to lead. */
+export interface MirrorTruncation {
+  readonly leaderEpoch: number;
+  readonly offset: Offset;
+}
+
 /** What the metadata log holds about one partition of a mirror topic. */
 export interface MirrorPartition {
   readonly stop: MirrorStop | undefined;
-  /** The leader of exactly this leader epoch truncates its log to `offset` before it begins to lead. */
-  readonly truncation: { readonly leaderEpoch: number; readonly offset: Offset } | undefined;
+  /** The last order to truncate, while the topic is read-only. */
+  readonly truncation: MirrorTruncation | undefined;
+  /** The orders that a later one or the cutover has replaced, oldest first. Group offsets may still predate them. */
+  readonly earlierTruncations?: readonly MirrorTruncation[];
   /** Total of the offsets that the source deleted before they were mirrored. */
   readonly missedOffsetCount: number;
   /** The end of the last range of skipped offsets. A leader whose log ends below it restarts the log there. */

@@ -6,12 +6,13 @@ import type {
   MirrorConnectionSchema,
   MirrorCutoverSchema,
   MirrorLinkSettingsSchema,
+  MirrorPartitionRecord_TruncationSchema as TruncationSchema,
   MirrorPromotionSchema,
   MirrorStopSchema,
 } from '@milena/proto/metadata/mirror_records';
 import { longFromWire, offsetFromWire, wireNames } from '../codec/wire-values';
 import { MIRROR_SASL_MECHANISMS, type MirrorConnection, type MirrorLinkSettings, type MirrorSasl } from './mirror-link';
-import type { MirrorCheckpoint, MirrorCutover, MirrorPromotion, MirrorStop } from './mirror-topic';
+import type { MirrorCheckpoint, MirrorCutover, MirrorPromotion, MirrorStop, MirrorTruncation } from './mirror-topic';
 
 const stopReasonOnWire = wireNames('reason of a stop', {
   'source-truncated': 0,
@@ -133,6 +134,18 @@ export const mirrorCheckpointOnWire = {
     atMs: longFromWire(atMs),
     offset: offsetFromWire(offset),
     isAccepted,
+  }),
+};
+
+/** Converts a MirrorTruncation to and from its protobuf message. `fromWire` throws MalformedInput if it is invalid. */
+export const mirrorTruncationOnWire = {
+  toWire: ({ leaderEpoch, offset }: MirrorTruncation): MessageInitShape<typeof TruncationSchema> => ({
+    leaderEpoch,
+    offset: BigInt(offset),
+  }),
+  fromWire: ({ leaderEpoch, offset }: MessageShape<typeof TruncationSchema>): MirrorTruncation => ({
+    leaderEpoch,
+    offset: offsetFromWire(offset),
   }),
 };
 

@@ -16,6 +16,7 @@ import {
   mirrorLinkSettingsOnWire,
   mirrorPromotionOnWire,
   mirrorStopOnWire,
+  mirrorTruncationOnWire,
 } from '../mirror/mirror-wire-values';
 import type { TopicsDelta } from '../topics-delta';
 import type { MirroredClientParts } from './mirrored-client-record-types';
@@ -160,11 +161,12 @@ export const MIRROR_RECORD_TYPES: RecordTypes<AnyMirrorRecord, MirrorDraft> = {
     id: 115,
     message: recordMessage(
       MirrorPartitionRecordSchema,
-      ({ stop, truncation, cutover, checkpoint, ...record }: MirrorPartitionRecord) => ({
+      ({ stop, truncation, earlierTruncations = [], cutover, checkpoint, ...record }: MirrorPartitionRecord) => ({
         topicId: record.topicId,
         partitionId: record.partitionId,
         ...(stop && { stop: mirrorStopOnWire.toWire(stop) }),
-        ...(truncation && { truncation: { leaderEpoch: truncation.leaderEpoch, offset: BigInt(truncation.offset) } }),
+        ...(truncation && { truncation: mirrorTruncationOnWire.toWire(truncation) }),
+        earlierTruncations: earlierTruncations.map(mirrorTruncationOnWire.toWire),
         missedOffsetCount: BigInt(record.missedOffsetCount),
         missedEndOffset: BigInt(record.missedEndOffset),
         truncatedOffsetCount: BigInt(record.truncatedOffsetCount),
@@ -172,12 +174,15 @@ export const MIRROR_RECORD_TYPES: RecordTypes<AnyMirrorRecord, MirrorDraft> = {
         ...(cutover && { cutover: mirrorCutoverOnWire.toWire(cutover) }),
         ...(checkpoint && { checkpoint: mirrorCheckpointOnWire.toWire(checkpoint) }),
       }),
-      ({ stop, truncation, cutover, checkpoint, ...message }) => ({
+      ({ stop, truncation, earlierTruncations, cutover, checkpoint, ...message }) => ({
         type: 'MirrorPartitionRecord',
         topicId: message.topicId,
         partitionId: message.partitionId,
         stop: stop && mirrorStopOnWire.fromWire(stop),
-        truncation: truncation && { leaderEpoch: truncation.leaderEpoch, offset: offsetFromWire(truncation.offset) },
+        truncation: truncation && mirrorTruncationOnWire.fromWire(truncation),
+        ...(earlierTruncations.length > 0 && {
+          earlierTruncations: earlierTruncations.map(mirrorTruncationOnWire.fromWire),
+        }),
         missedOffsetCount: longFromWire(message.missedOffsetCount),
         missedEndOffset: offsetFromWire(message.missedEndOffset),
         truncatedOffsetCount: longFromWire(message.truncatedOffsetCount),

@@ -1,14 +1,5 @@
-import type { MetadataImage, MirrorPartition } from '@milena/metadata';
-import { NO_OFFSET, type Uuid } from '@milena/model';
-
-/** A group offset above `endOffset` that was committed before `epoch` points to records that a truncation has deleted. */
-export interface TruncatedOffsets {
-  readonly topic: string;
-  readonly partition: number;
-  readonly endOffset: number;
-  /** The partition's `truncationEpoch`. */
-  readonly epoch: number;
-}
+import type { MetadataImage, MirrorCutover } from '@milena/metadata';
+import { NO_OFFSET, type Int64, type Uuid } from '@milena/model';
 
 /**
  * Returns the leader epoch of a mirror partition's last truncation, or of its cutover after that; undefined if the
@@ -29,20 +20,38 @@ export function predatesTruncation(
   return epoch !== undefined && (committed.truncationEpoch ?? -1) < epoch;
 }
 
-/** Returns the group offsets that are void in the partitions of a mirror topic that have followed a truncation. */
-export function truncatedOffsets(image: MetadataImage, topicId: Uuid): readonly TruncatedOffsets[] {
-  const topic = image.topicById(topicId)?.name;
-  if (topic === undefined) return [];
-  return [...image.mirrorPartitions(topicId)].flatMap(([partition, state]) => {
-    const epoch = truncationEpoch(image, topicId, partition);
-    const endOffset = endOffsetOf(state);
-    return epoch === undefined || endOffset === undefined ? [] : { topic, partition, endOffset, epoch };
-  });
+/**
+ * Returns where a group must continue if its offset points to records that a truncation has deleted since the commit;
+ * otherwise undefined.
+ */
+export function rewoundOffset(
+  image: MetadataImage,
+  { topicId, partition }: { readonly topicId: Uuid; readonly partition: number },
+  committed: { readonly offset: Int64; readonly truncationEpoch?: number },
+): number | undefined {
+  const state = image.mirrorPartition(topicId, partition);
+  if (state === undefined || !predatesTruncation(committed, truncationEpoch(image, topicId, partition)))
+    return undefined;
+  const { earlierTruncations = [], truncation, cutover } = state;
+  const ends = [...earlierTruncations, ...(truncation === undefined ? [] : [truncation])]
+    .filter(({ leaderEpoch }) => predatesTruncation(committed, leaderEpoch))
+    .map(({ offset }) => offset);
+  // The cutover also covers an offset that was on its way to the group's coordinator during the truncation.
+  if (cutover !== undefined && !isEstimate(cutover)) ends.push(cutover.mirrorEndOffset);
+  const endOffset = Math.min(...ends);
+  return committed.offset > endOffset ? endOffset : undefined;
 }
 
-/** The cutover also covers an offset that was on its way to the group's coordinator during the truncation. */
-function endOffsetOf({ truncation, cutover }: MirrorPartition): number | undefined {
-  if (cutover === undefined) return truncation?.offset;
-  const isEstimate = cutover.mirrorStableOffset === NO_OFFSET;
-  return isEstimate ? undefined : cutover.mirrorEndOffset;
+/**
+ * Returns the partitions of a mirror topic in which a `rewoundOffset` can be committed. That waits while the cutover is
+ * an estimate, because the commit would count as made after it.
+ */
+export function truncatedPartitions(image: MetadataImage, topicId: Uuid): readonly number[] {
+  return [...image.mirrorPartitions(topicId)].flatMap(([partition, { cutover }]) =>
+    truncationEpoch(image, topicId, partition) === undefined || isEstimate(cutover) ? [] : partition,
+  );
+}
+
+function isEstimate(cutover: MirrorCutover | undefined): boolean {
+  return cutover?.mirrorStableOffset === NO_OFFSET;
 }

@@ -1,8 +1,8 @@
 import type { CommittedOffset, GroupImage } from '@milena/group-metadata';
 import { byTopic } from '@milena/kafka-client';
 import { OFFSETS_TOPIC, type MetadataDelta, type MetadataImage } from '@milena/metadata';
-import { predatesTruncation, truncatedOffsets, type TruncatedOffsets } from '@milena/mirror';
-import type { Uuid } from '@milena/model';
+import { rewoundOffset, truncatedPartitions } from '@milena/mirror';
+import type { TopicPartition, Uuid } from '@milena/model';
 import { BackgroundTask, TimeSlicer } from '@milena/platform';
 import type { CoordinatorContext } from '../coordinator-context';
 
@@ -11,13 +11,13 @@ const RETRY_MS = 100;
 /**
  * Moves back the offsets of this broker's groups that point to records which a mirror has truncated. It needs neither
  * the source nor the link, because a failover ends the rounds. A group with members is moved back when they have
- * left, unless they have committed an offset by then.
+ * left, unless they have committed an offset by then. OffsetFetch returns the rewound offset in the meantime too.
  *
  * It reads a partition with its writes in flight. If those are lost, the partition's next leader checks all groups again.
  */
 export class OffsetRewinder {
-  /** By topic id; only the topics that have some. */
-  readonly #truncated = new Map<Uuid, readonly TruncatedOffsets[]>();
+  /** The `truncatedPartitions` by topic id; only the topics that have some. */
+  readonly #truncated = new Map<Uuid, readonly number[]>();
   /** The partitions of `__consumer_offsets` whose groups must be checked, if this broker leads them. */
   readonly #duePartitions = new Set<number>();
   /** The groups in which a check has found an offset to move back. Only they are checked again, until it is gone. */
@@ -34,7 +34,7 @@ export class OffsetRewinder {
     this.#hasImage = true;
     let hasChanged = false;
     for (const id of [...changedIds, ...delta.deletedTopics.keys()]) {
-      const truncated = truncatedOffsets(image, id);
+      const truncated = truncatedPartitions(image, id);
       if (truncated.length === 0 && !this.#truncated.has(id)) continue;
       if (truncated.length > 0) this.#truncated.set(id, truncated);
       else this.#truncated.delete(id);
@@ -80,10 +80,10 @@ export class OffsetRewinder {
     const group = latest.group(groupId);
     if (group === undefined || !this.#needsRewind(group)) return 'done';
     // A commit would also replace the offset of an open transaction, which may be lower.
-    const offsets = this.#voidOffsets(group).filter(
+    const offsets = this.#rewoundOffsets(group).filter(
       ({ topic, partition }) => !latest.isPending(groupId, topic, partition),
     );
-    const topics = byTopic(offsets, ({ partition, endOffset }) => ({ partition, offset: endOffset, metadata: '' }));
+    const topics = byTopic(offsets, ({ partition, offset }) => ({ partition, offset, metadata: '' }));
     const commits = topics.map(({ name, partitions }) => ({ topic: name, partitions }));
     // Not awaited, so that a stalled partition delays no other. If it is rejected, the next check repeats it.
     if (commits.length > 0) void groups.commitWithoutMember(groupId, commits);
@@ -96,29 +96,32 @@ export class OffsetRewinder {
   }
 
   #needsRewind(group: GroupImage): boolean {
-    return this.#voidOffsets(group).length > 0 || this.#hasVoidPendingOffset(group);
+    return this.#rewoundOffsets(group).length > 0 || this.#hasVoidPendingOffset(group);
   }
 
-  #voidOffsets(group: GroupImage): readonly TruncatedOffsets[] {
+  #rewoundOffsets(group: GroupImage): readonly (TopicPartition & { readonly offset: number })[] {
     return [...group.offsets].flatMap(([topic, offsets]) =>
-      this.#truncatedIn(topic).filter((truncated) => isVoid(offsets.get(truncated.partition), truncated)),
+      this.#truncatedIn(topic).flatMap((partition) => {
+        const offset = this.#rewound({ topic, partition }, offsets.get(partition));
+        return offset === undefined ? [] : { topic, partition, offset };
+      }),
     );
   }
 
   /** Such an offset cannot be overwritten yet: if its transaction aborts, the group is not that far. */
   #hasVoidPendingOffset({ pending }: GroupImage): boolean {
-    return pending.some((offsets) =>
-      offsets.some(({ topic, partition, value }) =>
-        this.#truncatedIn(topic).some((truncated) => truncated.partition === partition && isVoid(value, truncated)),
-      ),
-    );
+    return pending.some((offsets) => offsets.some((each) => this.#rewound(each, each.value) !== undefined));
   }
 
-  #truncatedIn(topic: string): readonly TruncatedOffsets[] {
-    return this.#truncated.get(this.context.image().topicByName(topic)?.id ?? '') ?? [];
+  #rewound({ topic, partition }: TopicPartition, committed: CommittedOffset | undefined): number | undefined {
+    return committed && rewoundOffset(this.context.image(), { topicId: this.#idOf(topic), partition }, committed);
   }
-}
 
-function isVoid(committed: CommittedOffset | undefined, { endOffset, epoch }: TruncatedOffsets): boolean {
-  return committed !== undefined && committed.offset > endOffset && predatesTruncation(committed, epoch);
+  #truncatedIn(topic: string): readonly number[] {
+    return this.#truncated.get(this.#idOf(topic)) ?? [];
+  }
+
+  #idOf(topic: string): Uuid {
+    return this.context.image().topicByName(topic)?.id ?? '';
+  }
 }

@@ -1,8 +1,8 @@
 import { mirrorCoordinatorRpcs } from '@milena/cluster-protocol';
 import { listGroups, offsetFetch } from '@milena/kafka-protocol';
-import { INITIAL_MIRROR_PARTITION } from '@milena/metadata';
+import { INITIAL_MIRROR_PARTITION, OFFSETS_TOPIC } from '@milena/metadata';
 import { linkCoordinator } from '@milena/mirror';
-import { errorCode, offset, producerId } from '@milena/model';
+import { errorCode, NO_NODE, offset, producerId } from '@milena/model';
 import { statusOf, type Channel, type UnaryOutcome } from '@milena/platform';
 import { TOPIC, type ClusterFixtureOptions } from '@milena/replica-manager/testing';
 import { CoordinatedLink } from '../../testing/coordinated-link';
@@ -54,6 +54,7 @@ const topicsAt = (at: number) => [
   { topic: TOPIC.name, partitions: [{ partition: 0, offset: at, leaderEpoch: -1, metadata: '' }] },
 ];
 
+const ALL = { linkId: '', topicIds: [] };
 const TRUNCATE = { action: 'resume', truncates: true, acceptsMissedTombstones: false } as const;
 
 /** Mirrors offsets 1 and 5 of two groups. The source then hangs, and the mirror is stopped to be truncated to 3. */
@@ -66,10 +67,23 @@ async function stoppedAtTruncation(controllerClockOffsetMs: number, options?: Cl
   await fixture.link();
   fixture.hung.add(1).add(2);
   await fixture.rounds();
-  const stop = { reason: 'source-truncated', offset: offset(3), endOffset: offset(5), message: '' } as const;
-  const key = { topicId: fixture.mirror()!.topicId, partitionId: 0 };
-  fixture.log.append([{ type: 'MirrorPartitionRecord', ...key, ...INITIAL_MIRROR_PARTITION, stop }]);
+  stopAt(fixture, 3, 5);
   return fixture;
+}
+
+function stopAt(fixture: CoordinatedLink, at: number, end: number): void {
+  const stop = { reason: 'source-truncated', offset: offset(at), endOffset: offset(end), message: '' } as const;
+  const { topicId } = fixture.mirror()!;
+  const state = fixture.log.image.mirrorPartition(topicId, 0) ?? INITIAL_MIRROR_PARTITION;
+  fixture.log.append([{ type: 'MirrorPartitionRecord', topicId, partitionId: 0, ...state, stop }]);
+}
+
+/** Returns a group's offset and its metadata as `__consumer_offsets` has them, which OffsetFetch may not return. */
+async function stored(fixture: CoordinatedLink, groupId: string): Promise<string | undefined> {
+  const groups = await fixture.groupsOf(fixture, groupId);
+  const group = groups.committedGroups(groups.partitionFor(groupId))?.groups.group(groupId);
+  const committed = group?.offsets.get(TOPIC.name)?.get(0);
+  return committed && `${committed.offset}${committed.metadata}`;
 }
 
 describe.each([0, -600_000, 600_000])(
@@ -79,7 +93,7 @@ describe.each([0, -600_000, 600_000])(
       const fixture = await stoppedAtTruncation(clockOffsetMs);
       fixture.change(TRUNCATE);
       await fixture.time.advance(200);
-      expect([await fixture.committed('g'), await fixture.committed('behind')]).toEqual(['3', '1']);
+      expect([await stored(fixture, 'g'), await stored(fixture, 'behind')]).toEqual(['3', '1']);
     });
 
     it('moves back at a failover if it arrived late, and a later commit stays', async () => {
@@ -92,7 +106,7 @@ describe.each([0, -600_000, 600_000])(
       await fixture.time.advance(10);
       await fixture.commit(fixture, 'local', 4);
       await fixture.time.advance(1_000);
-      expect([await fixture.committed('g'), await fixture.committed('local')]).toEqual(['3', '4']);
+      expect([await stored(fixture, 'g'), await stored(fixture, 'local')]).toEqual(['3', '4']);
     });
 
     it('moves back after a restart of the brokers', async () => {
@@ -101,7 +115,7 @@ describe.each([0, -600_000, 600_000])(
       fixture.change(TRUNCATE);
       await fixture.start(1, 2);
       await fixture.rounds(3);
-      expect(await fixture.committed('g')).toBe('3');
+      expect(await stored(fixture, 'g')).toBe('3');
     });
   },
 );
@@ -114,7 +128,7 @@ describe('a group offset that races with a truncation', () => {
     await fixture.time.advance(200);
     const sent = await sendOffset(fixture, 100, { sourceOffset: 5, leaderEpoch });
     expect(sent).toMatchObject({ value: { groups: [{ error: 'FENCED_LEADER_EPOCH' }] } });
-    expect(await fixture.committed('g')).toBe('3');
+    expect(await stored(fixture, 'g')).toBe('3');
   });
 
   it.each([
@@ -123,27 +137,27 @@ describe('a group offset that races with a truncation', () => {
   ])('%s if its write is in flight (group %s, offset %i)', async (_name, groupId, at, expected) => {
     const fixture = await stoppedAtTruncation(0);
     const groups = await fixture.groupsOf(fixture, groupId);
-    const before = await fixture.committed(groupId);
+    const before = await stored(fixture, groupId);
     fixture.network.block('host1', 'host2');
     fixture.network.block('host2', 'host1');
     void groups.commitWithoutMember(groupId, topicsAt(at));
     fixture.change(TRUNCATE);
     await fixture.time.advance(200);
-    expect(await fixture.committed(groupId)).toBe(before);
+    expect(await stored(fixture, groupId)).toBe(before);
     fixture.network.healAll();
     await fixture.time.advance(3_000);
-    expect(await fixture.committed(groupId)).toBe(expected);
+    expect(await stored(fixture, groupId)).toBe(expected);
   });
 
-  it('moves back when the members of its group have left', async () => {
+  it('is not returned to the members of its group, and moves back when they have left', async () => {
     const fixture = await stoppedAtTruncation(0);
     await fixture.member(fixture, 'g', 'join');
     fixture.change(TRUNCATE);
     await fixture.time.advance(500);
-    expect(await fixture.committed('g')).toBe('5note');
+    expect([await fixture.committed('g'), await stored(fixture, 'g')]).toEqual(['3', '5note']);
     await fixture.member(fixture, 'g', 'leave');
     await fixture.time.advance(200);
-    expect(await fixture.committed('g')).toBe('3');
+    expect(await stored(fixture, 'g')).toBe('3');
   });
 
   it('stays after the members have left, if one has committed it since', async () => {
@@ -157,7 +171,7 @@ describe('a group offset that races with a truncation', () => {
     await fixture.time.resolve(groups.commitOffsets(request));
     await fixture.member(fixture, 'g', 'leave');
     await fixture.time.advance(200);
-    expect(await fixture.committed('g')).toBe('4');
+    expect(await stored(fixture, 'g')).toBe('4');
   });
 
   it.each([
@@ -176,8 +190,43 @@ describe('a group offset that races with a truncation', () => {
     await fixture.time.advance(1_000);
     const end = { ...transaction, outcome, coordinatorEpoch: 0, endsEpoch: false };
     expect(await fixture.time.resolve(groups.endTransaction(groups.partitionFor(groupId), end, 1_000))).toBe('NONE');
-    await fixture.time.advance(1_000);
     expect(await fixture.committed(groupId)).toBe(expected);
+    await fixture.time.advance(1_000);
+    expect(await stored(fixture, groupId)).toBe(expected);
+  });
+});
+
+describe('a group offset beyond a truncation, whose coordinator is down', () => {
+  it.each<[string, (fixture: CoordinatedLink) => void]>([
+    ['a failover', (fixture) => fixture.change({ action: 'failover', cutovers: [] })],
+    [
+      'the next truncation',
+      (fixture) => {
+        fixture.hung.add(1).add(2);
+        stopAt(fixture, 5, 6);
+        fixture.change(TRUNCATE);
+      },
+    ],
+  ])('until after %s, moves back', async (_name, overtake) => {
+    const fixture = await stoppedAtTruncation(0);
+    const partitionId = (await fixture.groupsOf(fixture, 'g')).partitionFor('g');
+    const offsetsTopic = fixture.log.image.topicByName(OFFSETS_TOPIC)!;
+    const elect = (leader: number) =>
+      fixture.log.append([{ type: 'PartitionChangeRecord', topicId: offsetsTopic.id, partitionId, leader }]);
+    elect(NO_NODE);
+    fixture.createLink();
+    await fixture.source.produced(1, ['f']);
+    fixture.hung.clear();
+    fixture.change(TRUNCATE);
+    const ends = () => [1, 2].flatMap((id) => fixture.broker(id).server.mirrorFetchers.describe(ALL));
+    expect(await fixture.time.runUntil(() => ends()[0]?.highWatermark === 6, 60_000)).toBe(true);
+    overtake(fixture);
+    await fixture.time.advance(1_000);
+    elect(offsetsTopic.partition(partitionId)!.leader);
+    await fixture.time.advance(20);
+    expect(await fixture.committed('g')).toBe('3');
+    await fixture.time.advance(1_000);
+    expect(await stored(fixture, 'g')).toBe('3');
   });
 });
 
