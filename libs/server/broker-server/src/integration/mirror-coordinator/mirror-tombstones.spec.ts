@@ -90,6 +90,7 @@ describe('a compacted mirror', () => {
   it("appends no compacted records while it may not read the source's delete.retention.ms", async () => {
     const { fixture, stop, pause } = await start(60_000);
     fixture.rewrite(describeConfigs, (response) => ({
+      ...response,
       results: response.results.map((each) => ({ ...each, errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED') })),
     }));
     await pause(1_000);
