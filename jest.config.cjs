@@ -32,7 +32,7 @@ module.exports = {
     ],
   },
   // Packages that are published only as ES modules are transformed too.
-  transformIgnorePatterns: ['/node_modules/(?!(@milena|jose|commander|d3-[a-z-]+|internmap)/)'],
+  transformIgnorePatterns: ['/node_modules/(?!(@milena|jose|commander|marked|d3-[a-z-]+|internmap)/)'],
   // TypeScript requires `.js` in the path of an import(), with which the CLI loads its commands.
   moduleNameMapper: { '^(\\.\\.?/.*)\\.js$': ['$1.js', '$1'] },
   moduleFileExtensions: ['ts', 'js', 'json', 'node', 'mjs'],

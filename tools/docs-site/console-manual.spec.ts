@@ -1,4 +1,4 @@
-// The web console shows the manual with a parser of its own. Prettier's parser is the reference.
+// The web console builds the manual's elements from marked's tokens. Prettier's parser shows that none of them is lost.
 import { join } from 'node:path';
 import type { ParserOptions } from 'prettier';
 import { parsers } from 'prettier/plugins/markdown';
@@ -42,4 +42,17 @@ it('shows the text and the anchors of every page', async () => {
 it('has an anchor for the row of a health finding', () => {
   const [page, anchor] = helpForFinding('DISK_FULL').split('#');
   expect(parseMarkdown(read(`docs/${page}`)).flatMap(idsOf)).toContain(anchor);
+});
+
+it('shows HTML as text, and drops comments', () => {
+  const nodes = parseMarkdown('<!-- a -->\n\n<script>b()</script>\n\nc <img src=d onerror=e()> & f');
+  expect(nodes).toMatchObject([expect.stringContaining('<script>b()</script>'), { tag: 'p' }]);
+  expect(textOf(nodes.slice(1))).toBe('c <img src=d onerror=e()> & f');
+});
+
+it('links no bare URL, which may be a pattern that is not a valid URL', () => {
+  const link = { tag: 'a', attributes: { href: 'https://example.com' } };
+  expect(parseMarkdown('HTTP://host:port <https://example.com>')).toMatchObject([
+    { children: ['HTTP://host:port', ' ', link] },
+  ]);
 });
