@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { closeSync, constants, mkdirSync, openSync, realpathSync } from 'node:fs';
+import { closeSync, constants, mkdirSync, openSync, readFileSync, realpathSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { Disk, DiskLock } from '@milena/platform';
 import { systemCode } from '../disk-call';
@@ -11,7 +11,8 @@ import { windowsDisk } from './windows-disk';
 const EXCLUSIVE_FLAGS = process.platform === 'win32' ? 0x1000_0000 : 0x20 | constants.O_NONBLOCK;
 /**
  * The lengths of the socket names that lock a directory. Node.js 20 pads a name shorter than 108 bytes with zeros, and
- * Bun accepts only 107 bytes. With both names, every two runtimes exclude each other, except those two.
+ * Bun accepts only 107 bytes. With both names, the kernel lets every two runtimes exclude each other, except those
+ * two, which have no name in common.
  */
 const SOCKET_NAME_BYTES = process.versions['bun'] === undefined ? [107, 108] : [107];
 
@@ -32,18 +33,30 @@ export async function claimDirectory(dir: string): Promise<DiskLock | undefined>
 }
 
 /** Linux has no flag that locks a file, but it has abstract sockets, whose names disappear with their process. */
-async function claimSocketNames(dir: string): Promise<DiskLock> {
-  const name = `\0milena-${createHash('sha256').update(realpathSync(dir)).digest('hex')}`;
+async function claimSocketNames(dir: string): Promise<DiskLock | undefined> {
+  const name = `milena-${createHash('sha256').update(realpathSync(dir)).digest('hex')}`;
   const servers = SOCKET_NAME_BYTES.map((bytes) =>
-    createServer((socket) => socket.destroy()).listen(name.padEnd(bytes, '-')),
+    createServer((socket) => socket.destroy()).listen(`\0${name}`.padEnd(bytes, '-')),
   );
   const release = (): void => servers.forEach((server) => server.close());
   try {
     await Promise.all(servers.map((server) => once(server, 'listening')));
-    return { release };
   } catch (error) {
     release();
     throw error;
+  }
+  // Bun and Node.js 20 find each other here. Each binds before it looks, so at least the later one sees the other.
+  if (boundSocketNames(name).size <= servers.length) return { release };
+  release();
+  return undefined;
+}
+
+/** The names of abstract sockets that begin with `prefix`. Returns none in a sandbox that hides the kernel's list. */
+function boundSocketNames(prefix: string): Set<string> {
+  try {
+    return new Set(readFileSync('/proc/net/unix', 'latin1').match(new RegExp(`@${prefix}.*`, 'g')));
+  } catch {
+    return new Set();
   }
 }
 

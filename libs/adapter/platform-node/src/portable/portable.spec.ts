@@ -1,4 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describeCompressorContract } from '@milena/platform/testing';
@@ -63,3 +66,22 @@ it('a directory can be claimed only once at a time, even through another path', 
   (await claimDirectory(dir))!.release();
   rmSync(dir, { recursive: true });
 });
+
+const itOnLinux = process.platform === 'linux' ? it : it.skip;
+
+itOnLinux(
+  'a directory cannot be claimed while another runtime has a socket name of another length for it',
+  async () => {
+    const dir = mkdtempSync(join(tmpdir(), 'milena-claim-'));
+    const digest = createHash('sha256').update(realpathSync(dir)).digest('hex');
+    // This is what Node.js 20 makes of a name of 107 bytes.
+    const other = createServer().listen(`\0milena-${digest}`.padEnd(107, '-') + '\0');
+    await once(other, 'listening');
+    const claim = await claimDirectory(dir);
+    claim?.release();
+    await once(other.close(), 'close');
+    expect(claim).toBeUndefined();
+    (await claimDirectory(dir))!.release();
+    rmSync(dir, { recursive: true });
+  },
+);
