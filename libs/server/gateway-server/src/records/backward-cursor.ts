@@ -1,4 +1,4 @@
-/** The most partitions in a cursor. A request may have 128 KiB, and a partition takes up to 30 bytes of a page token. */
+/** The most partitions that are merged. A request may have 128 KiB, and a partition takes up to 30 bytes of a page token. */
 export const CURSOR_PARTITIONS_MAX = 4_000;
 /** Later timestamps, after the year 4199, count as this one, so that a cursor stays small. */
 const TIME_MS_MAX = 2 ** 46;
@@ -8,7 +8,7 @@ const POSITION = /^[\da-z]{1,6},[\da-z]{1,10},[\da-z]{1,9}$/;
 /** How far a newest-first listing has come in a partition. A cursor has one for each partition that is not complete. */
 export interface BackwardPosition {
   readonly partition: number;
-  /** The offsets below this one remain. */
+  /** The offsets below this one remain. 0 marks the newest of the partitions that did not fit into the cursor. */
   upTo: number;
   /** The timestamp of the partition's next record, or an estimate until that record has been read. */
   timeMs: number;
@@ -35,5 +35,5 @@ export function parseBackwardCursor(key: string, selected: readonly number[]): B
     if (!POSITION.test(text) || !unused.delete(partition)) return undefined;
     positions.push({ partition, upTo, timeMs });
   }
-  return positions.length <= CURSOR_PARTITIONS_MAX ? positions : undefined;
+  return positions.length <= CURSOR_PARTITIONS_MAX + 1 ? positions : undefined;
 }

@@ -1,3 +1,4 @@
+import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import { producerId, timestampMs } from '@milena/model';
 import { encodeTransactionMarker, replaceRecords } from '@milena/record-batch';
 import fc from 'fast-check';
@@ -161,16 +162,42 @@ describe('ListRecords with newest_first', () => {
     expect([first, ...rest].flatMap(valuesOf)).toEqual(['h', 'b', 'a']);
   });
 
-  it('rejects more partitions with records than a page token can hold', async () => {
-    const { fixture, logs } = await cluster(Array<number>(CURSOR_PARTITIONS_MAX + 1).fill(1));
-    for (const log of logs) log.end = 1;
-    const { failure } = await fixture.call('RecordService/ListRecords', { parent, newestFirst });
-    expect(failure?.message).toMatch(/4001 have records; select fewer partitions/);
+  describe('with more partitions than a page token can hold', () => {
+    const count = CURSOR_PARTITIONS_MAX + 2;
+    /** Each partition has one record, whose value is its timestamp. The timestamps are a permutation. */
+    async function manyPartitions() {
+      const { fixture, logs, state } = await cluster(Array<number>(count).fill(1));
+      logs.forEach((log, partition) => {
+        const ms = 1 + ((partition * 7) % count);
+        log.append(batchOf([at(ms, `${ms}`)]));
+      });
+      return { fixture, state };
+    }
+
+    it('lists the newest records, and fails where one of the other partitions would be next', async () => {
+      const { fixture } = await manyPartitions();
+      const request = { parent, newestFirst, pageSize: 900 };
+      const values = [];
+      let page = await fixture.call('RecordService/ListRecords', request);
+      while (page.failure === undefined && page['nextPageToken'] !== undefined) {
+        values.push(...valuesOf(page));
+        page = await fixture.call('RecordService/ListRecords', { ...request, pageToken: page['nextPageToken'] });
+      }
+      expect(page.failure?.message).toMatch(/more than 4000 partitions; select fewer partitions/);
+      expect(values).toEqual(Array.from({ length: CURSOR_PARTITIONS_MAX }, (_, index) => `${count - index}`));
+    });
+
+    it('fails without a read if too many of them have records after the start time', async () => {
+      const { fixture, state } = await manyPartitions();
+      const start = { position: { case: 'time', value: timestampFromMs(1) } };
+      const { failure } = await fixture.call('RecordService/ListRecords', { parent, newestFirst, start });
+      expect([failure?.message, state.reads]).toEqual([expect.stringContaining('select fewer partitions'), 0]);
+    });
   });
 });
 
 it('has a cursor that fits a request, and rejects a forged one', () => {
-  const partitions = Array.from({ length: CURSOR_PARTITIONS_MAX }, (_, index) => 40_000 + index);
+  const partitions = Array.from({ length: CURSOR_PARTITIONS_MAX + 1 }, (_, index) => 40_000 + index);
   const positions = partitions.map((partition) => ({ partition, upTo: 1e12, timeMs: 2e12 }));
   const key = backwardCursorKey(positions);
   expect((key.length * 4) / 3).toBeLessThan(120 * 1024);

@@ -1,5 +1,5 @@
 import { invalidField } from '@milena/admin-api';
-import { success, type Result } from '@milena/model';
+import { success, ZERO_OFFSET, type Result } from '@milena/model';
 import { backwardCursorKey, CURSOR_PARTITIONS_MAX, parseBackwardCursor, positionTimeMs } from './backward-cursor';
 import { BackwardPartition } from './backward-partition';
 import { startOffset } from './read-options';
@@ -7,6 +7,10 @@ import type { TopicScanOptions } from './scan-topic';
 
 /** A page ends when the records that were read ahead have this size. */
 const HELD_BYTES_MAX = 8 * 1024 * 1024;
+const TOO_MANY_PARTITIONS = invalidField(
+  'newest_first',
+  `the next records may be in more than ${CURSOR_PARTITIONS_MAX} partitions; select fewer partitions, or read oldest first`,
+);
 
 /**
  * Fills one page with the records before a cursor, newest first. It merges the partitions by the timestamp of their
@@ -14,6 +18,9 @@ const HELD_BYTES_MAX = 8 * 1024 * 1024;
  *
  * A partition starts with the largest timestamp in its log as an estimate, and is read only when that is the newest.
  * A page therefore reads about as many partitions as it has records, however many the topic has.
+ *
+ * Of more partitions than a cursor can hold, it merges those with the newest records, and fails when the next record
+ * may be in another one.
  */
 export class BackwardScan {
   constructor(
@@ -25,7 +32,7 @@ export class BackwardScan {
   async run(key: string | undefined): Promise<Result<string | undefined>> {
     const opened = key === undefined ? await this.#open() : success(this.#resume(key));
     if (!opened.ok) return opened;
-    const queue = opened.value.filter((each) => !each.isComplete).sort(byAge);
+    const queue = opened.value.sort(byAge);
     const merged = await this.#merge(queue);
     if (!merged.ok && this.options.page.records.length === 0) return merged;
     return success(queue.length === 0 ? undefined : backwardCursorKey(queue.map((each) => each.position)));
@@ -37,6 +44,7 @@ export class BackwardScan {
     let heldBytes = 0;
     let hasProgress = false;
     for (let newest = queue.at(-1); newest !== undefined && !page.isFull; newest = queue.at(-1)) {
+      if (newest.position.upTo === 0) return TOO_MANY_PARTITIONS;
       const heldByOthers = heldBytes - newest.heldBytes;
       const record = newest.take();
       if (record !== undefined) page.add(record);
@@ -67,12 +75,15 @@ export class BackwardScan {
       const position = { partition, upTo: startOffset(start, range.value), timeMs };
       if (position.upTo > range.value.start) found.push({ position, logStart: range.value.start });
     }
-    if (found.length > CURSOR_PARTITIONS_MAX) {
-      const problem = `can merge ${CURSOR_PARTITIONS_MAX} partitions, but ${found.length} have records`;
-      return invalidField('newest_first', `${problem}; select fewer partitions, or read oldest first`);
+    const merged = found.sort(byAge).slice(-CURSOR_PARTITIONS_MAX);
+    const leftOut = found.at(-CURSOR_PARTITIONS_MAX - 1);
+    if (leftOut !== undefined) {
+      // All estimates are then the start time, and the merge would read every partition before it fails.
+      if (leftOut.position.timeMs === start.timestamp) return TOO_MANY_PARTITIONS;
+      merged.push({ position: { ...leftOut.position, upTo: ZERO_OFFSET }, logStart: leftOut.logStart });
     }
-    const width = this.#firstWidth(found.length);
-    return success(found.map(({ position, logStart }) => new BackwardPartition(position, width, logStart)));
+    const width = this.#firstWidth(merged.length);
+    return success(merged.map(({ position, logStart }) => new BackwardPartition(position, width, logStart)));
   }
 
   #resume(key: string): BackwardPartition[] {
@@ -86,7 +97,9 @@ export class BackwardScan {
   }
 }
 
-function byAge({ position: left }: BackwardPartition, { position: right }: BackwardPartition): number {
+type Positioned = Pick<BackwardPartition, 'position'>;
+
+function byAge({ position: left }: Positioned, { position: right }: Positioned): number {
   return left.timeMs - right.timeMs || left.partition - right.partition;
 }
 

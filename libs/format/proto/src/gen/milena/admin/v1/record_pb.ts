@@ -583,8 +583,8 @@ export type ListRecordsRequest = Message<"milena.admin.v1.ListRecordsRequest"> &
 
   /**
    * If true, reads the records before `start`: each partition by descending offset, and the partitions merged by
-   * descending timestamp. At most 4,000 of the selected partitions may have such records. A page can be empty and still
-   * have a `next_page_token`.
+   * descending timestamp. Only the 4,000 partitions with the newest records are merged, and a page fails if its first
+   * record may be in another one. A page can be empty and still have a `next_page_token`.
    *
    * @generated from field: bool newest_first = 7;
    */
