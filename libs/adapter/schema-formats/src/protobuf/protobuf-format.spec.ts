@@ -295,6 +295,41 @@ describe('Protobuf payloads', () => {
   });
 });
 
+describe('Protobuf values that ProtoJSON cannot express', () => {
+  const fields = (prefix: string) => `message A {
+    required ${prefix}Timestamp at = 1; repeated ${prefix}Any extras = 2; map<int64, A> children = 3;
+    optional ${prefix}Duration took = 4; optional string text = 5; }`;
+  const imports = ['any', 'duration', 'timestamp'].map((name) => `import "google/protobuf/${name}.proto";`);
+  const schema = parse(`${imports.join(' ')} ${fields('google.protobuf.')}`);
+  const writer = parse(`${fields('')}
+    message Timestamp { optional int64 seconds = 1; } message Duration { optional int64 seconds = 1; }
+    message Any { optional string type_url = 1; optional bytes value = 2; }`);
+  const plain = { framing: 'plain', messageName: 'A' } as const;
+  const tooLarge = { seconds: '1700000000000' };
+  const unknown = { typeUrl: 'type.googleapis.com/Other', value: 'CAE=' };
+  const record = {
+    at: { seconds: '1' },
+    extras: [{ typeUrl: 'x/A', value: 'CgA=' }, unknown],
+    children: { 7: { at: tooLarge, took: tooLarge } },
+    text: 'a',
+  };
+  const decode = () =>
+    protobufFormat.decode(schema, valueOf(protobufFormat.encode(writer, JSON.stringify(record), plain)), plain);
+
+  it('are shown by their fields, and the rest of the record as usual', () => {
+    const extras = [{ at: '1970-01-01T00:00:00Z', '@type': 'x/A' }, unknown];
+    expect(valueOf(decode()).json).toBe(JSON.stringify({ ...record, at: '1970-01-01T00:00:01Z', extras }));
+  });
+
+  it.each([{ at: tooLarge }, { took: tooLarge }, { extras: [unknown] }])(
+    'are not encoded as something else',
+    (part) => {
+      const text = JSON.stringify({ at: '1970-01-01T00:00:00Z', ...part });
+      expect(errorOf(protobufFormat.encode(schema, text, plain))).toMatch(/google\.protobuf\./);
+    },
+  );
+});
+
 describe("names that JavaScript's objects inherit", () => {
   const plain = { framing: 'plain', messageName: undefined } as const;
   const nested = 'message B { optional C push = 1; } message C { optional string polluted = 1; }';

@@ -1,4 +1,4 @@
-import { type DescMessage, fromBinary, fromJson, toBinary, toJson } from '@bufbuild/protobuf';
+import { type DescMessage, fromBinary, fromJson, toBinary } from '@bufbuild/protobuf';
 import { nestedTypes } from '@bufbuild/protobuf/reflect';
 import { type FileDescriptorProto, FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
 import { MalformedInput } from '@milena/bytes';
@@ -13,6 +13,7 @@ import { type CountedEntries, inIndexOrder, isMapEntry } from './map-entries';
 import { readMessageIndexes, writeMessageIndexes } from './message-indexes';
 import { printFile, type PrintOptions } from './print-file';
 import { messageOf } from './source-error';
+import { toReadableJson } from './to-readable-json';
 import { checkWireFormat } from './wire-check';
 
 /** Protobuf schemas, given as `.proto` source or as a FileDescriptorProto in base64. Payloads convert to ProtoJSON. */
@@ -52,7 +53,7 @@ export const protobufFormat: SchemaFormat<ProtobufSchema> = {
           ? readMessageIndexes(schema, payload)
           : { message: findMessage(schema, messageName), body: payload };
       checkWireFormat(message, body, registry);
-      const json = stringifyExactJson(toJson(message, fromBinary(message, body), { registry }));
+      const json = stringifyExactJson(toReadableJson(message, fromBinary(message, body), registry));
       return { json, typeName: message.typeName };
     }),
 
