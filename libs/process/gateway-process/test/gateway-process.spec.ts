@@ -11,6 +11,7 @@ import { emptyImage, type MetadataRecord } from '@milena/metadata';
 import { failure, success, ZERO_UUID, type Endpoint, type Uuid } from '@milena/model';
 import { silentLogger, type Channel } from '@milena/platform';
 import { reservePort } from '@milena/platform-node';
+import { RecordService } from '@milena/proto/admin/record';
 import { TopicService } from '@milena/proto/admin/topic';
 import { ControllerService } from '@milena/proto/controller/controller';
 import { BadRequestSchema, ErrorInfoSchema } from '@milena/proto/google/rpc/error_details';
@@ -190,6 +191,16 @@ describe('a gateway process', () => {
     expect(response.status).toBe(status);
     const { details } = JSON.parse(response.text) as { details: { value: string }[] };
     expect(fromBinary(ErrorInfoSchema, Buffer.from(details[0]!.value, 'base64')).reason).toBe(reason);
+  });
+
+  it('rejects a large schema file, whose imports it would look for on the event loop', async () => {
+    await until(() => gateway.isReady());
+    const text = JSON.stringify({ type: 'record', name: 'R', fields: Array<string>(20_000).fill('string') });
+    const request = { parent: 'topics/orders', valueSerde: { schemaFiles: [{ path: 'a.avsc', text }] } };
+    const overGrpc = await createServiceClient(channel, RecordService).listRecords(request, { timeoutMs: 5_000 });
+    expect(overGrpc).toMatchObject({ error: { status: 'RESOURCE_EXHAUSTED' } });
+    const path = methodPath(RecordService.method.listRecords);
+    expect((await http(web, path, JSON.stringify(request))).status).toBe(429);
   });
 
   it('explains in plain text what is wrong with an HTTP request', async () => {
