@@ -110,11 +110,27 @@ describe('readRecords', () => {
     expect(values).toEqual(['0:intact']);
   });
 
-  it('reads a large record, and fails at a batch whose headers would exhaust the heap', async () => {
+  it('reads a batch with millions of records and headers in parts', async () => {
+    const headers = Array.from<LogRecordHeader>({ length: 1_000 }).fill({ key: '', value: null });
+    const records = Array.from({ length: 2_100 }, () => ({ value: null, headers }));
+    const large = batch(0, '', { records });
+    serve(() => large);
+    const offsets: number[] = [];
+    const range = { topic: 'orders', partition: 0, from: 500, until: 2_050 };
+    const read = readRecords(fetcher, range, (part, nextOffset) => {
+      offsets.push(...part.map((record) => record.offset));
+      expect(part.length).toBeLessThanOrEqual(100);
+      expect(nextOffset).toBe(range.from + offsets.length);
+    });
+    expect(await cluster.time.resolve(read, 200)).toMatchObject({ ok: true });
+    expect(offsets).toEqual(Array.from({ length: 1_550 }, (_, index) => 500 + index));
+  });
+
+  it('reads a large record, and fails at a record whose headers would exhaust the heap', async () => {
     const headers = Array.from<LogRecordHeader>({ length: 2_000_000 }).fill({ key: '', value: null });
     const log = [batch(0, 'x'.repeat(5_000_000)), batch(1, '', { records: [{ value: null, headers }] })];
     serve((at) => log[at] ?? Buffer.alloc(0));
-    const message = 'invalid batch at offset 1 of orders-0: it has more than 2000000 records and headers';
+    const message = 'invalid batch at offset 1 of orders-0: a record has 2000000 headers or more';
     expect(await cluster.time.resolve(read(0, 2), 200)).toMatchObject({ error: { code: 'INVALID_RECORD', message } });
     expect(values).toHaveLength(1);
   });

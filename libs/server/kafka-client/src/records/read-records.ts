@@ -15,8 +15,16 @@ import { CANCELLED } from '../cancellation';
 import { invalidBatch } from './fetched-batches';
 import type { Fetcher } from './fetcher';
 
-/** The most records and headers of one batch. Each takes about 150 bytes of heap, and may take two bytes in the batch. */
+/** The most records and headers that are decoded at once. Each takes about 150 bytes of heap, and may take two bytes in the batch. */
 const BATCH_ELEMENTS_MAX = 2_000_000;
+/** A batch with more than `BATCH_ELEMENTS_MAX` is read in parts of about this many records and headers. */
+const PART_ELEMENTS = 100_000;
+
+/** Consecutive records of a batch, and the offset that follows them. */
+interface BatchPart {
+  readonly records: readonly LogRecord[];
+  readonly nextOffset: number;
+}
 
 /** The offsets of a partition from `from` up to, but not including, `until`, which may be Infinity. */
 export interface OffsetRange extends TopicPartition {
@@ -26,8 +34,8 @@ export interface OffsetRange extends TopicPartition {
 
 /**
  * Reads the records in a range, without control records and without those that the fetcher marks as aborted. Calls
- * `onRecords` for each batch, in order, with the offset that follows the batch; a batch may yield no records. Resolves
- * at the end of the range, at a failure, or when the fetcher is cancelled.
+ * `onRecords` for each batch, or each part of a huge one, in order, with the offset that follows it; a call may have no
+ * records. Resolves at the end of the range, at a failure, or when the fetcher is cancelled.
  */
 export async function readRecords(
   fetcher: Fetcher,
@@ -44,11 +52,16 @@ export async function readRecords(
         const { header } = batch;
         if (header.baseOffset >= range.until) break;
         const isHidden = batch.isAborted || header.isControl || header.recordCount === 0;
-        const records = isHidden ? success([]) : await recordsOf(batch, range, compressor);
-        if (!records.ok) return records;
-        if (fetcher.options.signal.aborted) return CANCELLED;
-        const wanted = records.value.filter(({ offset }) => offset >= from && offset < range.until);
-        await onRecords(wanted, Math.min(Math.max(from, header.nextOffset), range.until));
+        const parts = isHidden
+          ? success([{ records: [], nextOffset: header.nextOffset }])
+          : await decodeBatch(batch, range, compressor, partsOf);
+        if (!parts.ok) return parts;
+        for (const part of parts.value) {
+          if (fetcher.options.signal.aborted) return CANCELLED;
+          const wanted = part.records.filter(({ offset }) => offset >= from && offset < range.until);
+          await onRecords(wanted, Math.min(Math.max(from, part.nextOffset), range.until));
+          if (part.nextOffset >= range.until) break;
+        }
       }
       return success(nextOffset);
     });
@@ -64,11 +77,24 @@ export async function readRecords(
 }
 
 /** Decompresses and decodes a batch. Fails with INVALID_RECORD if it is corrupt, or has over 2 million records and headers. */
-export async function recordsOf(
-  { header, bytes }: BatchView,
+export function recordsOf(
+  batch: BatchView,
   partition: TopicPartition,
   compressor: Compressor,
 ): Promise<Result<readonly LogRecord[]>> {
+  return decodeBatch(batch, partition, compressor, (header, bytes) => {
+    if (!hasTooManyElements(header, bytes.subarray(BATCH_HEADER_BYTES))) return decodeRecords(bytes);
+    throw new MalformedInput(`it has more than ${BATCH_ELEMENTS_MAX} records and headers`);
+  });
+}
+
+/** Calls `decode` with the uncompressed batch. Fails with INVALID_RECORD if that throws MalformedInput. */
+async function decodeBatch<Value>(
+  { header, bytes }: BatchView,
+  partition: TopicPartition,
+  compressor: Compressor,
+  decode: (header: BatchHeader, batch: Buffer) => Value,
+): Promise<Result<Value>> {
   let batch = bytes;
   if (header.compression !== 'none') {
     const compressed = bytes.subarray(BATCH_HEADER_BYTES);
@@ -78,13 +104,39 @@ export async function recordsOf(
     batch = replaceRecords(bytes, 'none', records);
   }
   try {
-    if (hasTooManyElements(header, batch.subarray(BATCH_HEADER_BYTES)))
-      return invalidBatch(partition, header.baseOffset, `it has more than ${BATCH_ELEMENTS_MAX} records and headers`);
-    return success(decodeRecords(batch));
+    return success(decode(header, batch));
   } catch (error) {
     if (!(error instanceof MalformedInput)) throw error;
     return invalidBatch(partition, header.baseOffset, error.message);
   }
+}
+
+/** Checks all records of an uncompressed batch, so that reading its parts cannot fail. Throws MalformedInput. */
+function partsOf(header: BatchHeader, batch: Buffer): Iterable<BatchPart> {
+  const bytes = batch.subarray(BATCH_HEADER_BYTES);
+  if (!hasTooManyElements(header, bytes)) return [{ records: decodeRecords(batch), nextOffset: header.nextOffset }];
+  for (const record of lazyRecords(header, bytes)) {
+    if (record.headerCount >= BATCH_ELEMENTS_MAX)
+      throw new MalformedInput(`a record has ${BATCH_ELEMENTS_MAX} headers or more`);
+    record.headers();
+  }
+  return lazyParts(header, bytes);
+}
+
+function* lazyParts(header: BatchHeader, bytes: Buffer): Generator<BatchPart, void, undefined> {
+  let records: LogRecord[] = [];
+  let count = 0;
+  for (const record of lazyRecords(header, bytes)) {
+    const { offset, timestamp, key, value } = record;
+    if (count >= PART_ELEMENTS) {
+      yield { records, nextOffset: offset };
+      records = [];
+      count = 0;
+    }
+    records.push({ offset, timestamp, key, value, headers: record.headers() });
+    count += 1 + record.headerCount;
+  }
+  yield { records, nextOffset: header.nextOffset };
 }
 
 /** A few compressed kilobytes, which any producer can send, could otherwise exhaust the heap. */
