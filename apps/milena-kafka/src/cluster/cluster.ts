@@ -193,7 +193,9 @@ export class Cluster {
 
   #newDisk(): Disk {
     if (this.#claim !== undefined)
-      return limitOpenFiles(withMovableTime(claimedDisk, this.time), new FilePool(OPEN_FILES_MAX));
+      return limitOpenFiles(withMovableTime(claimedDisk, this.time), new FilePool(OPEN_FILES_MAX), {
+        canReplaceOpenFiles: process.platform !== 'win32',
+      });
     const disk = createMemoryDisk({ clock: this.time });
     // The limit is reported but not enforced: the broker rejects produce requests in time, and writes need not sum all
     // file sizes.

@@ -5,6 +5,7 @@ const EVICTION_SYNCS_MAX = 2;
 
 /** A file whose descriptor is managed by a `FilePool`. */
 export interface PoolMember {
+  readonly path: string;
   /** Whether the file was used since the pool opened it or last considered evicting it. */
   wasUsedAgain: boolean;
   /** Closes the descriptor. Returns true if the file has unsynced writes, in which case `settle` must follow. */
@@ -50,6 +51,15 @@ export class FilePool {
     const count = Math.ceil(this.#open.size / 2);
     for (let freed = 0; freed < count; freed += 1) this.#releaseOne();
     return count > 0;
+  }
+
+  /** Closes the descriptors of a file that is about to be replaced, so its unsynced writes do not matter. */
+  releaseReplaced(path: string): void {
+    for (const file of this.#open) {
+      if (file.path !== path) continue;
+      this.#open.delete(file);
+      file.release();
+    }
   }
 
   #releaseOne(): void {

@@ -1,5 +1,5 @@
 import { producerId } from '@milena/model';
-import { silentLogger } from '@milena/platform';
+import { DiskError, FilePool, limitOpenFiles, silentLogger, type Disk, type DiskFile } from '@milena/platform';
 import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
 import type { PartitionLog } from '../partition-log';
 import { compact, later, recordsOf, TableWriter, type Row } from '../testing/keyed-log';
@@ -54,7 +54,36 @@ async function repair({ log }: Replica, others: readonly Replica[], isCompacted 
   valueOf(await log.integrity.repair(at(base), { sources, isCompacted, highWatermark: log.logEndOffset, pause }));
 }
 
+/** A disk that denies a rename over an open file, as Windows does. */
+function withoutReplacingOpenFiles(disk: Disk): Disk {
+  const openFiles = new Set<DiskFile>();
+  const overrides: Partial<Disk> = {
+    open(path, options) {
+      const file = disk.open(path, options);
+      openFiles.add(file);
+      return { ...file, close: () => (openFiles.delete(file), file.close()) };
+    },
+    rename(from, to) {
+      if ([...openFiles].some(({ path }) => path === to)) throw new DiskError('EPERM', to, 'rename');
+      disk.rename(from, to);
+    },
+  };
+  return new Proxy(disk, { get: (target, key: keyof Disk) => overrides[key] ?? target[key].bind(target) });
+}
+
 describe('LogIntegrity', () => {
+  it('repairs a segment on a disk that cannot replace an open file', async () => {
+    const { disk, log: first } = replica();
+    await first.close();
+    const limited = limitOpenFiles(withoutReplacingOpenFiles(disk), new FilePool(100), { canReplaceOpenFiles: false });
+    const victim = { disk, log: open(disk, { config: SMALL, logger: silentLogger, disk: limited }) };
+    const intact = replica();
+    flip(victim, 70);
+    await repair(victim, [intact]);
+    expect(await scan(victim)).toEqual([]);
+    expect(contents(victim.log)).toEqual(contents(intact.log));
+  });
+
   it.each([0, 5, 11])('finds a flip in any byte of batch %i, and only that batch is corrupt', async (index) => {
     const victim = replica(12 * BATCH_BYTES);
     expect(await scan(victim)).toEqual([]);
