@@ -6,13 +6,15 @@ import { parseArgs } from 'node:util';
 import { installTool, root } from '../runtime/bootstrap.mjs';
 import { readSite, sitePathOf } from './pages.ts';
 import { repositoryFiles } from './repository-files.ts';
+import { repositoryUrlOf } from './repository-url.ts';
 import { DEFAULT_PORT, serveSite } from './serve-site.ts';
 
 const USAGE = `Usage: npm run docs -- [options]
   --build               only build the site, into dist/docs-site
   --port PORT           the port on 127.0.0.1 (default: ${DEFAULT_PORT})
   --base PATH           the path below which the site is published, such as /milena/ (default: /)
-  --repository-url URL  the prefix of links to source files, such as https://github.com/OWNER/NAME/blob/main`;
+  --repository-url URL  the prefix of links to source files, such as https://github.com/OWNER/NAME/blob/main
+                        (default: the remote origin, if it is on GitHub)`;
 const DIRECTORY = 'tools/docs-site';
 
 function fail(message: string, exitCode: number) {
@@ -27,7 +29,7 @@ function readOptions() {
         build: { type: 'boolean' },
         port: { type: 'string', default: `${DEFAULT_PORT}` },
         base: { type: 'string', default: '/' },
-        'repository-url': { type: 'string', default: '' },
+        'repository-url': { type: 'string' },
         help: { type: 'boolean', short: 'h' },
       },
     }).values;
@@ -54,7 +56,9 @@ installTool(DIRECTORY);
 copyPages(pages);
 const base = `/${options.base}/`.replace(/\/+/g, '/');
 const outDir = join(root, 'dist/docs-site');
-const repositoryUrl = options['repository-url'].replace(/\/$/, '');
+// Without Git, `stdout` is missing.
+const origin = spawnSync('git', ['remote', 'get-url', 'origin'], { cwd: root, encoding: 'utf8' }).stdout ?? '';
+const repositoryUrl = options['repository-url']?.replace(/\/$/, '') ?? repositoryUrlOf(origin);
 const { status } = spawnSync(process.execPath, ['node_modules/vitepress/bin/vitepress.js', 'build'], {
   cwd: join(root, DIRECTORY),
   env: { ...process.env, MILENA_DOCS_SITE: JSON.stringify({ pages, sections, base, outDir, repositoryUrl }) },
