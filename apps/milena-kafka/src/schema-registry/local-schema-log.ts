@@ -13,6 +13,7 @@ type Line = readonly (readonly [string | null, string | null])[];
 export class LocalSchemaLog<State> implements SchemaLog<State> {
   view: SchemaLogView<State>;
   readonly problem = undefined;
+  readonly isProtectionDenied = false;
   #isClosed = false;
 
   /** Replays `file`, and appends to it. Without a file, only the state is retained. */
