@@ -30,7 +30,9 @@ export const BROKER_BUGS: PatchedBug[] = [
   {
     bug: 'a fetch from disk omits the aborted transactions',
     profile: 'cluster',
-    patches: [{ file: 'disk-reads/read-batches.ts', find: 'await findAborted(log, read.from, upTo)', replace: '[]' }],
+    patches: [
+      { file: 'disk-reads/read-batches.ts', find: 'await abortedIn(log, read.from, found.value)', replace: '[]' },
+    ],
   },
   {
     bug: 'tombstones and markers are removed behind an absent replica',
