@@ -1,13 +1,17 @@
+import { producerId } from '@milena/model';
 import { createWriteBehindDisk, FilePool, silentLogger } from '@milena/platform';
 import { createMemoryDisk, createMemoryDiskWriter, createVirtualTime } from '@milena/platform/testing';
+import { encodeTransactionMarker } from '@milena/record-batch';
 import { compact, later, TableWriter } from './testing/keyed-log';
 import {
   at,
+  batch,
   corruptFile,
   DIR,
   fill,
   idempotent,
   logName,
+  NOW,
   openDirectory,
   SMALL,
   TOPIC_ID,
@@ -167,5 +171,59 @@ describe('with a writer thread', () => {
     directory.markMissingRecords(ORDERS);
     valueOf(directory.getOrCreate(ORDERS, TOPIC_ID));
     expect([directory.missingRecords(ORDERS)?.isMarked, queue.blockingReads]).toEqual([true, 0]);
+  });
+});
+
+describe('a log continues after another process has deleted', () => {
+  function abort(log: PartitionLog, id: number): void {
+    const producer = { producerId: producerId(id), producerEpoch: 0 };
+    valueOf(log.appendAsLeader(batch(1, { ...producer, baseSequence: 0, isTransactional: true }), 0));
+    const marker = encodeTransactionMarker({ ...producer, outcome: 'abort', coordinatorEpoch: 0, timestamp: NOW });
+    valueOf(log.appendAsLeader(marker, 0));
+  }
+
+  async function transactional(part: string) {
+    const running = await started((log) => (abort(log, 1), log.roll(), abort(log, 2)));
+    /** Deletes the files whose name contains `part` before each step. */
+    const run = async (...steps: readonly (() => unknown)[]): Promise<void> => {
+      const { time, disk, queue, log } = running;
+      const deleted: string[] = [];
+      for (const step of steps) {
+        deleted.push(...disk.list(DIR).filter((name) => name.includes(part)));
+        for (const name of deleted) disk.removeFile(`${DIR}/${name}`);
+        await time.resolve(Promise.resolve(step()));
+        await time.advance(100);
+        expect([queue.failure, log.failure]).toEqual([undefined, undefined]);
+      }
+      expect(deleted).not.toEqual([]);
+    };
+    return { log: running.log, run };
+  }
+
+  it.each(['.unsynced', '.txncrc', '.snapshot', 'mirrored-', 'gaps-', 'epochs-', 'leader-epoch'])(
+    '%s',
+    async (part) => {
+      const { log, run } = await transactional(part);
+      await run(
+        () => (log.roll(), abort(log, 3)),
+        () => log.truncateTo(at(3)),
+        () => log.roll(),
+        () => log.truncateTo(at(1)),
+        ...[0, 1].map((epoch) => () => log.markMirrored(epoch)),
+        ...[20, 30].map((base) => () => valueOf(log.appendAsFollower(batch(1, { baseOffset: at(base) })))),
+        () => log.flush(),
+        () => valueOf(log.deleteRecordsBefore(at(20))),
+      );
+    },
+  );
+
+  it('the .txncrc of a segment that it then repairs', async () => {
+    const { log, run } = await transactional('.txncrc');
+    const request = { isCompacted: false, highWatermark: log.logEndOffset, pause };
+    await run(
+      () => log.integrity.rebuildIndexes(at(0), pause).then(valueOf),
+      () => log.integrity.markStateStale(at(0)).then(valueOf),
+      () => log.integrity.rebuildDerivedState(request).then(valueOf),
+    );
   });
 });

@@ -2,6 +2,7 @@ import { NO_EPOCH, offset } from '@milena/model';
 import type { BatchHeader } from '@milena/record-batch';
 import { LeaderEpochCache, type EpochEntry } from '@milena/replication';
 import type { PartitionLogOptions } from '../partition-log-types';
+import { moveMarker } from './move-marker';
 import { OWN_MARKER_SUFFIX } from './segment-markers';
 
 /** As many as fit into a file name of 255 bytes. */
@@ -50,9 +51,7 @@ export class EpochMarker {
     const name = `epochs${starts.join('')}${OWN_MARKER_SUFFIX}`;
     const former = this.#name;
     if (name !== former && starts.length > 0) {
-      if (former !== undefined && disk.exists(`${dir}/${former}`))
-        disk.rename(`${dir}/${former}`, `${dir}/${name}`, { mayBeGone: true });
-      else disk.open(`${dir}/${name}`, { create: true }).close();
+      moveMarker(disk, { from: former === undefined ? undefined : `${dir}/${former}`, to: `${dir}/${name}` });
       this.#name = name;
     }
     this.#latest = entries.at(-1);

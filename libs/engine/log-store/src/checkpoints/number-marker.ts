@@ -1,4 +1,5 @@
 import type { PartitionLogOptions } from '../partition-log-types';
+import { moveMarker } from './move-marker';
 
 /**
  * The empty file `<kind>-<number>` in a partition directory, which stores a number that may be absent. Like an
@@ -38,10 +39,10 @@ export class NumberMarker<Value extends number> {
     const { disk, dir } = this.options;
     const hasFile = value !== undefined && (this.#name !== undefined || disk.exists(dir));
     const name = hasFile ? `${this.kind}-${value}` : undefined;
+    const from = this.#name === undefined ? undefined : `${dir}/${this.#name}`;
     if (name === undefined) {
-      if (this.#name !== undefined) disk.removeFile(`${dir}/${this.#name}`);
-    } else if (this.#name === undefined) disk.open(`${dir}/${name}`, { create: true }).close();
-    else if (this.#name !== name) disk.rename(`${dir}/${this.#name}`, `${dir}/${name}`);
+      if (from !== undefined) disk.removeFile(from);
+    } else if (this.#name !== name) moveMarker(disk, { from, to: `${dir}/${name}` });
     this.#name = name;
     this.#value = value;
   }

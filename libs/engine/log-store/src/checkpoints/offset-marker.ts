@@ -1,5 +1,6 @@
 import { offset, ZERO_OFFSET, type Offset } from '@milena/model';
 import type { PartitionLogOptions } from '../partition-log-types';
+import { moveMarker } from './move-marker';
 
 /**
  * The empty file `<kind>-<offset>` in a partition directory, which stores an offset that only increases. There is no
@@ -30,10 +31,7 @@ export class OffsetMarker {
   raiseTo(at: Offset): void {
     if (at <= this.#offset) return;
     const { disk, dir } = this.options;
-    const former = `${dir}/${this.kind}-${this.#offset}`;
-    const next = `${dir}/${this.kind}-${at}`;
-    if (disk.exists(former)) disk.rename(former, next);
-    else disk.open(next, { create: true }).close();
+    moveMarker(disk, { from: `${dir}/${this.kind}-${this.#offset}`, to: `${dir}/${this.kind}-${at}` });
     this.#offset = at;
   }
 }

@@ -1,6 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import { ZERO_OFFSET, type Offset } from '@milena/model';
-import type { Disk, Logger } from '@milena/platform';
+import { DiskError, type Disk, type Logger } from '@milena/platform';
 import type { ProducerEntry, ProducerState } from '@milena/replication';
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot';
 import { parseSegmentFileName, segmentFileName } from '../segments/segment-files';
@@ -35,6 +35,8 @@ export class ProducerSnapshots {
 
   /** Writes a snapshot of the producer state that covers all records below `at`. */
   write(at: Offset, state: ProducerState): void {
+    // A new file: a former one may have been deleted by another process, or have its content again after a power failure.
+    this.remove(at);
     writeFile(this.disk, this.#path(at), encodeProducerSnapshot(state.entries()));
   }
 
@@ -49,7 +51,8 @@ export class ProducerSnapshots {
       try {
         return { offset: at, entries: this.#read(at) };
       } catch (error) {
-        if (!(error instanceof MalformedInput)) throw error;
+        const isDeleted = error instanceof DiskError && error.code === 'ENOENT';
+        if (!(isDeleted || error instanceof MalformedInput)) throw error;
         this.logger.warn(
           'deleted corrupt producer snapshot; rebuilding producer state from an older snapshot or the log',
           { directory: this.dir, offset: at },

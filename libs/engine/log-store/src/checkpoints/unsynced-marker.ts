@@ -2,6 +2,7 @@ import { minOffset, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import type { PartitionLogOptions } from '../partition-log-types';
 import { parseSegmentFileName, segmentFileName } from '../segments/segment-files';
+import { moveMarker } from './move-marker';
 
 /**
  * The empty file `<offset>.unsynced` in a partition directory. It exists while recovery-point-offset-checkpoint lags behind a
@@ -51,8 +52,8 @@ export class UnsyncedMarker {
     const from = this.#offset;
     if (to === undefined) {
       if (from !== undefined) disk.removeFile(this.#path(from));
-    } else if (from === undefined) disk.open(this.#path(to), { create: true }).close();
-    else if (from !== to) disk.rename(this.#path(from), this.#path(to));
+    } else if (from !== to)
+      moveMarker(disk, { from: from === undefined ? undefined : this.#path(from), to: this.#path(to) });
     this.#offset = to;
   }
 

@@ -51,8 +51,6 @@ export async function rebuildDerivedState(
     segmentReplay.finish();
     segment = segments.all[segments.all.indexOf(segment) + 1];
     if (segment === undefined) break;
-    // A new file: after a power failure, an overwritten one could have its former content again.
-    snapshots.remove(segment.baseOffset);
     snapshots.write(segment.baseOffset, producers);
     rewritten.add(segment.baseOffset);
   }

@@ -1,4 +1,4 @@
-import type { Disk, DiskFile } from '@milena/platform';
+import { DiskError, type Disk, type DiskFile } from '@milena/platform';
 
 /**
  * Most reads are near the log end, so an index search first checks whether its target is among this many newest
@@ -176,9 +176,14 @@ export class IndexFile {
     this.#opened().truncate(this.#entryCount * this.entryBytes);
   }
 
+  /** A file that another process has deleted has nothing to sync. The next start handles it like any missing index. */
   async sync(): Promise<void> {
     this.#writeBuffered();
-    await this.#file?.fdatasync();
+    try {
+      await this.#file?.fdatasync();
+    } catch (error) {
+      if (!(error instanceof DiskError && error.code === 'ENOENT')) throw error;
+    }
   }
 
   /** Continues with the file at `path`, to which this one was renamed, or which has the entries of an empty one. */
