@@ -53,7 +53,10 @@ export function fetchRecords(log: LogState, read: LogFetch, owner: TieredLog): F
     return fetchRemote(log, read, { owner, reader });
   // A read of the tail can still miss, in the older entries of a transaction index.
   const fetched = isRecent(log, read.from) ? log.queue.ifCached(() => fetchTail(log, read)) : undefined;
-  return fetched ?? deferToDisk(log, read, owner);
+  // Only the deferred read looks at the batches, and so can tell whether stale state affects them.
+  const mayBeStale =
+    log.staleState.offset !== undefined && fetched?.kind === 'ready' && 'abortedTransactions' in fetched;
+  return fetched === undefined || mayBeStale ? deferToDisk(log, read, owner) : fetched;
 }
 
 /** Repeats a fetch until its remote records are cached, or the monotonic time `deadlineMs` has come. */

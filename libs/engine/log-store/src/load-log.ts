@@ -15,6 +15,7 @@ import { MissingRecords } from './checkpoints/missing-records';
 import { OffsetMarker } from './checkpoints/offset-marker';
 import { SegmentGaps } from './checkpoints/segment-gaps';
 import { markedSegments, markSegment, OWN_MARKER_SUFFIX, unmarkSegment } from './checkpoints/segment-markers';
+import { StaleStateMarker } from './checkpoints/stale-state-marker';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { LogSegment } from './segments/log-segment';
 import { hasMovedUp, type BatchSurroundings } from './segments/moved-base-offset';
@@ -37,6 +38,7 @@ export interface LoadedLog {
   readonly epochs: LeaderEpochCache;
   readonly producers: ProducerState;
   readonly snapshots: ProducerSnapshots;
+  readonly staleState: StaleStateMarker;
   readonly unsyncedMarker: UnsyncedMarker;
   readonly gapMarker: OffsetMarker;
   readonly segmentGaps: SegmentGaps;
@@ -461,9 +463,12 @@ class LogLoader {
     const purgeOffset = new OffsetMarker(this.options, 'purged', disk.list(dir)).offset;
     const compactedUpTo = maxOffset(purgeOffset, this.options.firstDirtyOffset ?? ZERO_OFFSET);
     const rebuild = { producers, snapshots, segments, localStart, unindexed, compactedUpTo };
+    const staleState = StaleStateMarker.read(disk, dir);
     // The scrubber repairs these at once. A consumer that waits for a skipped marker would never read and report it.
-    for (const segment of runReadSteps(replayProducers(rebuild)))
+    for (const segment of runReadSteps(replayProducers(rebuild))) {
       markCorrupt(segment, segments.endOf(segments.all.indexOf(segment), this.#end));
+      staleState.lowerWithoutSync(segment.baseOffset);
+    }
     segments.all.at(-1)?.loadFirstTimestamp();
     const durableEnd = minOffset(maxOffset(this.#recoveryPoint, this.#lastGapEnd), this.#end);
     return {
@@ -471,6 +476,7 @@ class LogLoader {
       epochs: this.#epochs,
       producers,
       snapshots,
+      staleState,
       unsyncedMarker: this.#marker,
       gapMarker: this.#gapMarker,
       segmentGaps: this.#segmentGaps,

@@ -3,10 +3,11 @@ import type { PlannedChange, PreparedChange } from './disk-reads/prepared-change
 import { localLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
 import { replayProducers } from './rebuild-producers';
+import { replaceProducers, type ReplayedProducers } from './replace-producers';
 import { failLogOnError } from './truncate-log';
 
 /** The plan for `PartitionLog.markMirrored`: the producer state under the new marker, or undefined if that is unchanged. */
-export const MIRRORING: PlannedChange<number, ProducerState | undefined> = {
+export const MIRRORING: PlannedChange<number, ReplayedProducers | undefined> = {
   *plan(log, firstLocalEpoch) {
     const { snapshots, segments, mirrorMarker } = log;
     const before = mirrorMarker.firstLocalEpoch;
@@ -14,9 +15,9 @@ export const MIRRORING: PlannedChange<number, ProducerState | undefined> = {
     // A power failure can undo a change of the marker and leave later batches, which recovery has then misjudged.
     if (log.epochs.latestEpoch < Math.min(before ?? 0, firstLocalEpoch)) return undefined;
     const producers = new ProducerState({ firstLocalEpoch });
-    yield* replayProducers({ producers, snapshots, segments, localStart: localLogStartOffset(log) });
+    const skipped = yield* replayProducers({ producers, snapshots, segments, localStart: localLogStartOffset(log) });
     producers.mirrored = mirrorMarker;
-    return producers;
+    return { producers, skipped };
   },
   isCurrent: () => true,
 };
@@ -25,13 +26,13 @@ export const MIRRORING: PlannedChange<number, ProducerState | undefined> = {
 export function markMirrored(
   log: LogState,
   firstLocalEpoch: number,
-  prepared: PreparedChange<number, ProducerState | undefined>,
+  prepared: PreparedChange<number, ReplayedProducers | undefined>,
 ): void {
   if (firstLocalEpoch === log.mirrorMarker.firstLocalEpoch) return;
   failLogOnError(log, () => {
-    const producers = prepared.take(log, firstLocalEpoch);
+    const replayed = prepared.take(log, firstLocalEpoch);
     log.mirrorMarker.set(firstLocalEpoch);
-    log.producers = producers ?? log.producers;
+    if (replayed !== undefined) replaceProducers(log, replayed);
     if (!log.segments.isEmpty) log.flusher.directoryChanged();
   });
 }

@@ -10,7 +10,6 @@ import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { PartitionLog } from './partition-log';
 import { OffsetMarker } from './checkpoints/offset-marker';
 import { parentDirectory } from './checkpoints/small-file';
-import { StaleStateMarker } from './checkpoints/stale-state-marker';
 import type { SegmentList } from './segments/segment-list';
 import { undoInterruptedRestart } from './tiering/restart-log';
 import { UnwrittenAppends } from './unwritten-appends';
@@ -71,7 +70,6 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
     metadata,
     flusher,
     purgeMarker: new OffsetMarker(options, 'purged', disk.list(dir)),
-    staleState: StaleStateMarker.read(disk, dir),
     writtenEndOffset: loaded.logEndOffset,
     firstDirtyOffset: minOffset(options.firstDirtyOffset ?? ZERO_OFFSET, loaded.logEndOffset),
     queue,

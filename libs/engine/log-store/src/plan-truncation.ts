@@ -4,6 +4,7 @@ import { ProducerState } from '@milena/replication';
 import type { PlannedChange } from './disk-reads/prepared-change';
 import type { LogState } from './log-state';
 import { replayProducers } from './rebuild-producers';
+import type { ReplayedProducers } from './replace-producers';
 import { scanHeaders, type ScannedBatch } from './segments/batch-scan';
 import type { LogSegment, SegmentCut } from './segments/log-segment';
 import { readStep, type ReadSteps } from './segments/read-steps';
@@ -25,7 +26,7 @@ export type TruncationPlan =
       /** Undefined if `segment` retains all its batches. */
       readonly cut: SegmentCut | undefined;
       /** The producer state at `end`; undefined if the log has never had any. */
-      readonly producers: ProducerState | undefined;
+      readonly producers: ReplayedProducers | undefined;
     };
 
 /** The plan for `PartitionLog.truncateTo`. Its steps throw DiskError or MalformedInput. */
@@ -59,15 +60,14 @@ function* planTruncation(log: LogState, wanted: Offset): ReadSteps<TruncationPla
 function* producersBefore(
   log: LogState,
   upTo: { readonly segment: LogSegment; readonly position: number; readonly offset: Offset },
-): ReadSteps<ProducerState | undefined> {
+): ReadSteps<ReplayedProducers | undefined> {
   const { snapshots, segments, mirrorMarker } = log;
   // A marker that is mirrored, or whose producer has expired, leaves no producer state. Without it, its transaction is open again.
   const { size, mayHaveDropped } = log.producers;
   if (size === 0 && !mayHaveDropped && mirrorMarker.firstLocalEpoch === undefined) return undefined;
   const producers = new ProducerState(mirrorMarker);
   const localStart = maxOffset(minOffset(log.logStartOffset, upTo.offset), segments.first.baseOffset);
-  yield* replayProducers({ producers, snapshots, segments, localStart, upTo });
-  return producers;
+  return { producers, skipped: yield* replayProducers({ producers, snapshots, segments, localStart, upTo }) };
 }
 
 /**

@@ -6,6 +6,7 @@ import type { LogSegment } from './segments/log-segment';
 import { setLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
 import { TRUNCATION, type TruncationPlan } from './plan-truncation';
+import { replaceProducers } from './replace-producers';
 import { addSegment, createPartitionDirectory } from './roll-log';
 
 /**
@@ -76,7 +77,7 @@ function applyTruncation(log: LogState, plan: TruncationPlan): boolean {
   settle(log, end);
   log.writtenEndOffset = plan.writtenEndOffset;
   log.snapshots.removeWhere((at) => at > end);
-  log.producers = plan.producers ?? log.producers;
+  if (plan.producers !== undefined) replaceProducers(log, plan.producers);
   return true;
 }
 

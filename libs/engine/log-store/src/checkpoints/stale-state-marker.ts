@@ -1,6 +1,6 @@
-import { offset, ZERO_OFFSET, type Offset } from '@milena/model';
-import type { Disk } from '@milena/platform';
-import { readTextFile, replaceFile } from './small-file';
+import { minOffset, offset, ZERO_OFFSET, type Offset } from '@milena/model';
+import { DiskError, type Disk } from '@milena/platform';
+import { readTextFile, replaceFile, writeFile } from './small-file';
 
 const STALE_STATE_FILE = 'stale-producer-state';
 
@@ -37,7 +37,21 @@ export class StaleStateMarker {
   async lowerTo(at: Offset): Promise<void> {
     if (this.#offset !== undefined && this.#offset <= at) return;
     await replaceFile(this.disk, this.#path, `${at}`);
+    this.#offset = minOffset(at, this.#offset ?? at);
+  }
+
+  /**
+   * Like `lowerTo`, for a replay that has skipped a corrupt batch and cannot wait. The marker is not synced, like the
+   * snapshots of that state. A full disk leaves it only in memory. Throws DiskError.
+   */
+  lowerWithoutSync(at: Offset): void {
+    if (this.#offset !== undefined && this.#offset <= at) return;
     this.#offset = at;
+    try {
+      writeFile(this.disk, this.#path, Buffer.from(`${at}`));
+    } catch (error) {
+      if (!(error instanceof DiskError && error.isOutOfSpace)) throw error;
+    }
   }
 
   clear(): void {

@@ -1,4 +1,4 @@
-import { success, type Offset, type Result } from '@milena/model';
+import { failure, success, type Offset, type Result } from '@milena/model';
 import { batchesOf, readBatchExtent, readBatchHeader } from '@milena/record-batch';
 import type { LogState } from '../log-state';
 import type { FetchedRecords, LogFetch, LogRead, LogReadResult } from '../partition-log-types';
@@ -68,6 +68,8 @@ async function findBatches(log: LogState, read: LogRead): Promise<Result<FoundBa
 export function fetchAsync(log: LogState, read: LogFetch): Promise<Result<FetchedRecords>> {
   const { buffers } = log.reads;
   return runRead<FetchedRecords>(log, async () => {
+    // Taken first, because a rebuild may end during the read.
+    const staleFrom = log.staleState.offset;
     const taken = read.readNowMax === undefined ? undefined : buffers.forOneRead();
     const found = await findBatches(log, taken === undefined ? read : { ...read, allocate: taken.allocate });
     if (!found.ok) return found;
@@ -75,6 +77,11 @@ export function fetchAsync(log: LogState, read: LogFetch): Promise<Result<Fetche
     const { view, start, records, nextOffset: upTo } = found.value;
     // In the same attempt as the records, because compaction drops aborted records together with their index entries.
     const aborted = read.listsAborted === true && { abortedTransactions: await abortedIn(log, read.from, found.value) };
+    if (aborted !== false && staleFrom !== undefined && dependsOnState(staleFrom, records, aborted.abortedTransactions))
+      return failure(
+        'KAFKA_STORAGE_ERROR',
+        `the transactions in ${log.options.dir} are unknown until a repair has ended`,
+      );
     const fetched = { records, nextOffset: upTo, ...aborted };
     if (taken === undefined) return success(fetched);
     const held = taken.hold(records);
@@ -85,6 +92,19 @@ export function fetchAsync(log: LogState, read: LogFetch): Promise<Result<Fetche
     buffers.release(held);
     return success({ ...fetched, records: Buffer.from(records) });
   });
+}
+
+/**
+ * Whether the outcome of a transaction in `records` rests on the state that was derived from offset `from` on. Without a
+ * record, that state shows an aborted transaction as committed. Without a commit marker, it extends the next abort back.
+ */
+function dependsOnState(from: Offset, records: Buffer, aborted: readonly AbortedTransaction[]): boolean {
+  for (const { header } of batchesOf(records)) {
+    const isAbortedLater = ({ producerId, firstOffset, lastOffset }: AbortedTransaction): boolean =>
+      producerId === header.producerId && firstOffset <= header.baseOffset && lastOffset >= from;
+    if (header.isTransactional && (header.baseOffset >= from || aborted.some(isAbortedLater))) return true;
+  }
+  return false;
 }
 
 /** Like `findAborted`, but a corrupt transaction index does not hold back records that are in no transaction. */

@@ -158,7 +158,10 @@ export class LogIntegrity {
     return this.#onSegment(at, ({ baseOffset }) => this.log.staleState.lowerTo(baseOffset));
   }
 
-  /** Whether `rebuildDerivedState` is due, after a repair, a discard or `markStateStale`. Survives a restart. */
+  /**
+   * Whether `rebuildDerivedState` is due: after a repair, a discard, `markStateStale`, or a replay that has skipped a corrupt
+   * batch. Survives a restart.
+   */
   get hasStaleState(): boolean {
     return this.log.staleState.offset !== undefined;
   }
@@ -170,10 +173,11 @@ export class LogIntegrity {
   rebuildDerivedState(request: RebuildRequest): Promise<Result<void>> {
     const { staleState, logStartOffset } = this.log;
     return this.#onSegment(logStartOffset, async () => {
-      if (staleState.offset === undefined) return;
+      const staleFrom = staleState.offset;
+      if (staleFrom === undefined) return;
       const pause: Pause = async (bytes) => (await request.pause(bytes)) && this.isOpen();
-      await rebuildDerivedState(this.log, staleState.offset, { ...request, pause }, this.isOpen);
-      if (this.isOpen()) staleState.clear();
+      await rebuildDerivedState(this.log, staleFrom, { ...request, pause }, this.isOpen);
+      if (this.isOpen() && staleState.offset === staleFrom) staleState.clear();
     });
   }
 
