@@ -98,6 +98,19 @@ describe('a new controller in ZooKeeper mode', () => {
     expect((await fixture.produce(1, 'events', 'b')).error).toBe('NONE');
     expect(await fixture.read(1, 'events')).toEqual(['a', 'b']);
   });
+
+  it('uses two controller epochs a minute while a znode is corrupt, and more only if /controller is deleted', async () => {
+    await start([1]);
+    await createEvents(1);
+    const epoch = async () => Number(String((await zookeeper(callTo.getData('/controller_epoch'))).data));
+    await zookeeper(callTo.setData(TOPIC_PATH, Buffer.from('{')));
+    await failOver();
+    const before = await epoch();
+    await fixture.time.advance(60_000);
+    expect(await epoch()).toBe(before + 2);
+    await failOver();
+    expect(await epoch()).toBe(before + 3);
+  });
 });
 
 describe('a broker in ZooKeeper mode', () => {

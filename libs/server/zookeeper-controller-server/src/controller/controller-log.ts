@@ -3,7 +3,9 @@ import { createSnapshotDelta, emptyImage, encodeMetadataRecord, type MetadataIma
 import { addOffset, failure, randomUuid, type Offset, type Result } from '@milena/model';
 import { sleep, type CallOrigin, type Platform } from '@milena/platform';
 import type { MetadataLog } from '@milena/raft-driver';
+import { callTo } from '@milena/zookeeper';
 import {
+  CONTROLLER_PATH,
   recoveryWrites,
   CorruptZnode,
   loadCluster,
@@ -16,6 +18,12 @@ import type { NodeSession } from '../session/node-session';
 import { readCluster } from '../session/read-cluster';
 import { ControllerLeadership, type WonEpoch, type WrittenChange } from './controller-leadership';
 import type { FailoverTrace } from './failover-trace';
+
+/**
+ * How long a broker holds /controller after a corrupt znode has failed its load. Every other broker would fail too, and
+ * each attempt uses up one of the 2^20 controller epochs that `firstOffset` has offsets for.
+ */
+const CORRUPT_RETRY_MS = 30_000;
 
 /** Arguments of `ControllerLog.begin`. */
 export interface LeadershipStart {
@@ -79,7 +87,12 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
     const loaded = this.#loaded(() =>
       loadCluster(found, () => randomUuid((count) => random.bytes(count)), this.defaults),
     );
-    if (loaded === undefined) return undefined;
+    if (loaded === undefined) {
+      const changed = session.changed(CONTROLLER_PATH, CORRUPT_RETRY_MS);
+      const held = await session.request(callTo.exists(CONTROLLER_PATH, { watch: true }));
+      if (held.ok && held.value?.ephemeralOwner === session.id) await changed;
+      return undefined;
+    }
     for (const { message } of loaded.leftOut)
       logger.warn('skipping corrupt znode; corrupt configs are copied to /config/damaged', {
         message,
