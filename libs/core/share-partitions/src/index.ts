@@ -7,13 +7,13 @@ export {
   deleteShareState,
   initializeShareState,
   readShareState,
-  shareStateTombstones,
+  shareStateTombstone,
   snapshotsOf,
   writeShareState,
   type ShareStateDecision,
   type ShareStateContext,
 } from './share-state/share-state-decisions';
 export type { ShareStateRecord } from './share-state/share-state-record';
-export { decodeShareStateRecord, encodeShareStateRecord } from './share-state/share-state-record-codec';
+export { decodeShareStateRecord, encodeShareStateRecord, snapshotKeyOf } from './share-state/share-state-record-codec';
 export { ShareStatesImage } from './share-state/share-states-image';
 export { stateBatchesFromWire, stateBatchesToWire } from './share-state/state-batches-wire';

@@ -14,6 +14,8 @@ export interface CompactPagesOptions {
   readonly store: CoordinatorStore;
   readonly partition: number;
   readonly isCancelled: () => boolean;
+  /** See `Coordination.supersedingKey`. */
+  readonly supersedingKey?: ((key: Buffer) => Buffer) | undefined;
   /** Overrides the number of keys at which a pass stops indexing. */
   readonly keysMax?: number;
 }
@@ -82,7 +84,8 @@ class PageRewriter {
     run.pages.push(page);
     for (const record of pageRecords(page)) {
       const number = isDirty ? this.#dirtyRecords++ : -1;
-      const latest = this.index.latest.get(record.key.toString('latin1')) ?? -1;
+      const key = this.options.supersedingKey?.(record.key) ?? record.key;
+      const latest = this.index.latest.get(key.toString('latin1')) ?? -1;
       if (latest > number || record.value === null) run.hasDropped = true;
       else {
         run.records.push(record);

@@ -31,6 +31,11 @@ export interface Coordination<Image extends { readonly size: number }, Active ex
   readonly emptyImage: Image;
   replay(image: Image, entries: readonly LogEntry[]): Image;
   /**
+   * Set if some records hold only changes. Maps a record's key to the key whose next record makes it obsolete in the state
+   * store. Default: its own key.
+   */
+  readonly supersedingKey?: (key: Buffer) => Buffer;
+  /**
    * Creates the coordinator of a partition. The image contains everything committed before this broker's leader epoch.
    */
   createCoordinator(partition: Partition, image: Image): Active;

@@ -49,9 +49,17 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
   ) {
     const { clock, timers, meter, logger } = coordination.platform;
     const ports = { clock, timers, meter, logger };
-    const { emptyImage, replay } = coordination;
+    const { emptyImage, replay, supersedingKey } = coordination;
     const { stallTimeoutMs } = partition.directory;
-    this.#applier = new StoreApplier({ ...ports, ...options, emptyImage, replay, partition, stallTimeoutMs });
+    this.#applier = new StoreApplier({
+      ...ports,
+      ...options,
+      emptyImage,
+      replay,
+      supersedingKey,
+      partition,
+      stallTimeoutMs,
+    });
     this.#standby = new StandbyImage({ ...ports, partition, replay, load: (pause) => this.#applier.load(pause) });
   }
 

@@ -135,6 +135,7 @@ class Fixture {
       partition: { topicPartition: TOPIC_PARTITION, topicId: TOPIC_ID, log, readableEnd: () => log.logEndOffset },
       stallTimeoutMs: 5000,
       emptyImage: new Map(),
+      supersedingKey: (key) => Buffer.from(key.toString().replace('change', 'key')),
       replay: (image, entries) => {
         this.replayed += entries.length;
         return replay(image, entries);
@@ -162,6 +163,20 @@ test('a load replays at most 1.5 times the live records, however often they were
   for (let value = 1; value <= 20; value += 1) await fixture.commit(records(700, value));
   expect((await fixture.restartAndLoad()).image).toEqual(fixture.expected);
   expect(fixture.replayed).toBeLessThanOrEqual(4500);
+});
+
+test('records that hold only changes stay until their superseding key is written', async () => {
+  const fixture = new Fixture();
+  const change = (key: number): KeyedBytes => ({ ...record(key, 1), key: Buffer.from(`change-${key}`) });
+  await fixture.commit([change(0), change(0), change(5000), change(5000), ...records(1000, 1), change(0), change(0)]);
+  const pages = (await fixture.edit(() => [])).slice(0, -1);
+  const keys = pages.flatMap(({ value }) => pageRecords({ number: 0, bytes: value })).map(({ key }) => String(key));
+  expect(keys.filter((key) => key.startsWith('change'))).toEqual([
+    'change-5000',
+    'change-5000',
+    'change-0',
+    'change-0',
+  ]);
 });
 
 test('small pages are merged', async () => {

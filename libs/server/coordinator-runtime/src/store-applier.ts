@@ -1,7 +1,7 @@
 import type { KeyedBytes } from '@milena/model';
 import { BackgroundTask, type Logger, type TaskPlatform } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
-import { compactPages, needsCompaction } from './compact-pages';
+import { compactPages, needsCompaction, type CompactPagesOptions } from './compact-pages';
 import type { CoordinatorStore } from './coordinator-store';
 import { isPrefixOfLog, LOG_BEGINNING, positionBefore, watchLog } from './log-position';
 import { readRecordChunk } from './record-chunk';
@@ -12,7 +12,7 @@ import { encodePages, pageRecords, pagesChecksum } from './store-page';
 /** Delay for batching committed records before they are stored. A restart replays that much of the log very quickly. */
 const APPLY_DELAY_MS = 1000;
 
-export interface StoreApplierOptions<Image> extends TaskPlatform {
+export interface StoreApplierOptions<Image> extends TaskPlatform, Pick<CompactPagesOptions, 'supersedingKey'> {
   readonly emptyImage: Image;
   readonly replay: (image: Image, entries: readonly KeyedBytes[]) => Image;
   readonly partition: Pick<Partition, 'topicPartition' | 'topicId' | 'log' | 'readableEnd'>;
@@ -150,8 +150,9 @@ export class StoreApplier<Image> {
   }
 
   async #compact(before: StoreManifest): Promise<StoreManifest | undefined> {
-    const { store } = this.options;
-    const after = await compactPages({ store, partition: this.#index, isCancelled: this.#isCancelled }, before);
+    const { store, supersedingKey } = this.options;
+    const options = { store, supersedingKey, partition: this.#index, isCancelled: this.#isCancelled };
+    const after = await compactPages(options, before);
     if (typeof after !== 'string') return after;
     if (after === 'corrupt') this.#foundCorrupt();
     this.#task.fail(`failed to compact the coordinator store: ${after}`);

@@ -18,7 +18,7 @@ export interface StoreManifest extends LogPosition {
   readonly topicId: Uuid;
   /** The number of the next page to append. */
   readonly nextPage: number;
-  /** The pages below this number are compacted: they have each key once, and no tombstones. */
+  /** The pages below this number are compacted: they have no superseded records, and no tombstones. */
   readonly firstDirtyPage: number;
   /** The `pagesWeight` of all pages. */
   readonly weight: number;

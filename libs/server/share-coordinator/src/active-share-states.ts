@@ -5,7 +5,7 @@ import {
   decodeShareStateRecord,
   encodeShareStateRecord,
   ShareStatesImage,
-  shareStateTombstones,
+  shareStateTombstone,
   snapshotsOf,
   type ShareStateDecision,
   type ShareStateContext,
@@ -64,7 +64,7 @@ export class ActiveShareStates extends ReplicatedCoordinator<ShareStatesImage, S
     const gone = [...this.committed.all()].filter(({ key }) => topicIds.has(key.topicId));
     await this.#writeAll(
       'states of deleted topics',
-      gone.flatMap(({ key }) => shareStateTombstones(key)),
+      gone.map(({ key }) => shareStateTombstone(key)),
     );
   }
 

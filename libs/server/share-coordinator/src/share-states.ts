@@ -10,7 +10,7 @@ import { SHARE_STATE_TOPIC, type MetadataDelta } from '@milena/metadata';
 import type { Result } from '@milena/model';
 import { BackgroundTask, type Connector } from '@milena/platform';
 import type { PartitionObserver, BrokerReplicas } from '@milena/replica-manager';
-import { decodeShareStateRecord, shareKey, ShareStatesImage } from '@milena/share-partitions';
+import { decodeShareStateRecord, shareKey, ShareStatesImage, snapshotKeyOf } from '@milena/share-partitions';
 import { ActiveShareStates, type ShareStateParts } from './active-share-states';
 import { RoutingPersister } from './routing-persister';
 import { LocalPersister } from './local-persister';
@@ -70,6 +70,7 @@ export class ShareStates {
           const records = entries.filter((entry) => 'key' in entry);
           return image.replay(decodeEntries(records, decodeShareStateRecord, platform.logger));
         },
+        supersedingKey: snapshotKeyOf,
         createCoordinator: (partition, image) => new ActiveShareStates(parts, partition, image),
       },
       `${logDirectoryPath}/.share-state`,

@@ -19,6 +19,15 @@ export function mergeBatches(
   return joined(retained);
 }
 
+/** Returns the batches of `after` that `before` lacks. Merging the others would change nothing, in quadratic time. */
+export function changedBatches(before: readonly StateBatch[], after: readonly StateBatch[]): readonly StateBatch[] {
+  const byFirstOffset = new Map(before.map((batch) => [batch.firstOffset, batch]));
+  return after.filter(({ firstOffset, lastOffset, state, deliveryCount }) => {
+    const known = byFirstOffset.get(firstOffset);
+    return known?.lastOffset !== lastOffset || known.state !== state || known.deliveryCount !== deliveryCount;
+  });
+}
+
 function withBatch(batches: readonly StateBatch[], batch: StateBatch): readonly StateBatch[] {
   const result: StateBatch[] = [];
   let added: readonly StateBatch[] = [batch];

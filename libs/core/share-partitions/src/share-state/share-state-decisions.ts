@@ -100,18 +100,12 @@ export function writeShareState(
 /** Handles DeleteShareGroupState. */
 export function deleteShareState(image: ShareStatesImage, key: SharePartitionKey): Decided {
   const isPersisted = image.find(key) !== undefined;
-  return { records: isPersisted ? shareStateTombstones(key) : [], response: success(undefined) };
+  return { records: isPersisted ? [shareStateTombstone(key)] : [], response: success(undefined) };
 }
 
-/**
- * Returns the tombstones of a share state. The update needs one too, or it would apply to a later state with the same
- * key.
- */
-export function shareStateTombstones(key: SharePartitionKey): readonly ShareStateRecord[] {
-  return [
-    { type: 'ShareUpdate', key, value: undefined },
-    { type: 'ShareSnapshot', key, value: undefined },
-  ];
+/** Returns the tombstone of a share state. Its updates get none, because Kafka's coordinator does not expect one. */
+export function shareStateTombstone(key: SharePartitionKey): ShareStateRecord {
+  return { type: 'ShareSnapshot', key, value: undefined };
 }
 
 /** Returns a new snapshot of every state, after which all earlier records can be deleted. */

@@ -42,3 +42,14 @@ export function decodeShareStateRecord({ key, value }: KeyedBytes): ShareStateRe
   const batches = stateBatchesFromWire(stateBatches);
   return { type: 'ShareSnapshot', key: name, value: { ...snapshot, createdMs, writtenMs, batches } };
 }
+
+/**
+ * Converts the serialized key of an update to that of its snapshot, and returns other keys unchanged. Only a later snapshot
+ * makes an update obsolete.
+ */
+export function snapshotKeyOf(key: Buffer): Buffer {
+  if (key.length < 2 || key.readInt16BE() !== UPDATE) return key;
+  const snapshotKey = Buffer.from(key);
+  snapshotKey.writeInt16BE(SNAPSHOT);
+  return snapshotKey;
+}

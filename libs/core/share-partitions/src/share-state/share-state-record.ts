@@ -1,5 +1,8 @@
 import type { SharePartitionKey, ShareState } from './share-state';
 
+/** The value of a ShareUpdate record. Milena writes all batches of the state, and Kafka only the changed ones. */
+export type ShareUpdate = Omit<ShareState, 'updates' | 'stateEpoch' | 'createdMs'>;
+
 /** A record of `__share_group_state`. */
 export type ShareStateRecord =
   /** The complete state of a share partition. An undefined value is a tombstone. */
@@ -12,7 +15,7 @@ export type ShareStateRecord =
   | {
       readonly type: 'ShareUpdate';
       readonly key: SharePartitionKey;
-      readonly value: Omit<ShareState, 'updates' | 'stateEpoch' | 'createdMs'> | undefined;
+      readonly value: ShareUpdate | undefined;
     }
   /** A record type unknown to this version. */
   | { readonly type: 'Unknown'; readonly keyVersion: number };

@@ -1,4 +1,4 @@
-import { decodeShareStateRecord, encodeShareStateRecord } from './share-state-record-codec';
+import { decodeShareStateRecord, encodeShareStateRecord, snapshotKeyOf } from './share-state-record-codec';
 import type { StateBatch } from './share-state';
 import type { ShareStateRecord } from './share-state-record';
 import {
@@ -10,6 +10,7 @@ import {
   type ShareStateDecision,
 } from './share-state-decisions';
 import { ShareStatesImage } from './share-states-image';
+import { stateBatchesFromWire } from './state-batches-wire';
 
 const key = { groupId: 'g', topicId: 'WOmmHte4RBKPWAIU6kiJMg', partition: 0 };
 const moment = { wallMs: 1_798_109_665_378, updatesPerSnapshot: 3 };
@@ -52,6 +53,14 @@ describe('persisted share state', () => {
     expect([second?.key.length, second?.value?.length]).toEqual([25, 46]);
   });
 
+  it('has updates that the key of their snapshot supersedes', () => {
+    const retained = new ShareStateFixture();
+    retained.initialize(2, 0);
+    retained.write('acknowledged', 0, 0);
+    const keys = retained.records.map((record) => encodeShareStateRecord(record).key);
+    expect(keys.map(snapshotKeyOf)).toEqual([keys[0], keys[0]]);
+  });
+
   it('is merged with the state batches of each write', () => {
     const retained = new ShareStateFixture();
     retained.initialize(2, 0);
@@ -65,6 +74,32 @@ describe('persisted share state', () => {
     const inAnyOrder = [...retained.records].sort((left, right) => (left.type < right.type ? -1 : 1));
     const last = new Map(inAnyOrder.map((record) => [record.type, record])).values();
     expect(ShareStatesImage.empty.replay(last).find(key)?.batches).toEqual(retained.image.find(key)?.batches);
+  });
+
+  it("is merged with each update on replay, because Kafka's updates have only the changes", () => {
+    const retained = new ShareStateFixture();
+    retained.initialize(2, 0);
+    const acknowledged = (at: number): StateBatch => ({
+      firstOffset: at,
+      lastOffset: at,
+      state: 'acknowledged',
+      deliveryCount: 1,
+    });
+    const update = (startOffset: number, leaderEpoch: number, at: number): ShareStateRecord => ({
+      type: 'ShareUpdate',
+      key,
+      value: { snapshotEpoch: 0, deliveryCompleteCount: 2, startOffset, leaderEpoch, batches: [acknowledged(at)] },
+    });
+    expect(retained.image.replay([update(0, 3, 1), update(2, 3, 4), update(-1, -1, 6)]).find(key)).toMatchObject({
+      startOffset: 2,
+      leaderEpoch: 3,
+      batches: [acknowledged(4), acknowledged(6)],
+    });
+  });
+
+  it('has a record as available that Kafka was still copying to the dead-letter topic', () => {
+    const archiving = { firstOffset: 0, lastOffset: 0, deliveryState: 3, deliveryCount: 1 };
+    expect(stateBatchesFromWire([archiving])).toMatchObject([{ state: 'available' }]);
   });
 
   it('is not set back by a delayed write of the same leader', () => {
@@ -122,13 +157,13 @@ describe('persisted share state', () => {
     expect(retained.image.find(key)?.batches).toHaveLength(1);
   });
 
-  it('is deleted together with its updates', () => {
+  it('is deleted without a tombstone for its updates, which Kafka does not expect', () => {
     const retained = new ShareStateFixture();
     retained.initialize(2, 0);
     retained.write('acknowledged', 0, 0);
     const before = [...retained.records];
     retained.decide((image) => deleteShareState(image, key));
-    expect([retained.image.size, retained.records.length - before.length]).toEqual([0, 2]);
+    expect([retained.image.size, retained.records.length - before.length]).toEqual([0, 1]);
     expect(retained.write('acknowledged', 0, 0)).toMatchObject({ error: { code: 'INVALID_REQUEST' } });
   });
 });

@@ -1,5 +1,6 @@
 import { Map } from 'immutable';
-import type { ShareStateRecord } from './share-state-record';
+import { changedBatches, mergeBatches } from './merge-batches';
+import type { ShareStateRecord, ShareUpdate } from './share-state-record';
 import { shareKey, type SharePartitionKey, type ShareState } from './share-state';
 
 /** A share partition's key and its persisted state. */
@@ -45,7 +46,15 @@ function replayRecord(states: Map<string, ShareStateEntry>, record: ShareStateRe
     return;
   }
   const state = states.get(name)?.state;
-  // A log whose start was deleted, or a store sorted by key, can also yield updates of superseded snapshots.
+  // A log whose start was deleted, or a store that is being compacted, can also yield updates of superseded snapshots.
   if (state === undefined || value?.snapshotEpoch !== state.snapshotEpoch) return;
-  states.set(name, { key, state: { ...state, ...value, updates: state.updates + 1 } });
+  states.set(name, { key, state: updated(state, value) });
+}
+
+/** Merges an update into the state, as Kafka does. Kafka's updates have only the changes, and -1 for an unchanged field. */
+function updated(state: ShareState, update: ShareUpdate): ShareState {
+  const startOffset = update.startOffset < 0 ? state.startOffset : update.startOffset;
+  const leaderEpoch = update.leaderEpoch < 0 ? state.leaderEpoch : update.leaderEpoch;
+  const batches = mergeBatches(state.batches, changedBatches(state.batches, update.batches), startOffset);
+  return { ...state, ...update, startOffset, leaderEpoch, batches, updates: state.updates + 1 };
 }

@@ -3,7 +3,14 @@ import type { DeliveryState, StateBatch } from './share-state';
 
 /** Kafka's numeric codes of the persisted delivery states. Acquired records are persisted as available. */
 const NUMBERS: Readonly<Record<DeliveryState, number>> = { available: 0, acknowledged: 2, archived: 4 };
-const STATES: readonly (DeliveryState | undefined)[] = ['available', undefined, 'acknowledged', undefined, 'archived'];
+/** Kafka's ARCHIVING (3) counts as available, because the record may not be in the dead-letter topic yet (KIP-1191). */
+const STATES: readonly (DeliveryState | undefined)[] = [
+  'available',
+  undefined,
+  'acknowledged',
+  'available',
+  'archived',
+];
 
 /** A state batch as it appears in Kafka's requests and records. */
 export interface WireStateBatch {
