@@ -15,7 +15,7 @@ export interface CompactPagesOptions {
   readonly partition: number;
   readonly isCancelled: () => boolean;
   /** See `Coordination.supersedingKey`. */
-  readonly supersedingKey?: ((key: Buffer) => Buffer) | undefined;
+  readonly supersedingKey: ((key: Buffer) => Buffer) | undefined;
   /** Overrides the number of keys at which a pass stops indexing. */
   readonly keysMax?: number;
 }

@@ -32,9 +32,9 @@ export interface Coordination<Image extends { readonly size: number }, Active ex
   replay(image: Image, entries: readonly LogEntry[]): Image;
   /**
    * Set if some records hold only changes. Maps a record's key to the key whose next record makes it obsolete in the state
-   * store. Default: its own key.
+   * store. If undefined, that is its own key.
    */
-  readonly supersedingKey?: (key: Buffer) => Buffer;
+  readonly supersedingKey: ((key: Buffer) => Buffer) | undefined;
   /**
    * Creates the coordinator of a partition. The image contains everything committed before this broker's leader epoch.
    */

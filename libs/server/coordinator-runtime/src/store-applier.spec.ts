@@ -200,7 +200,13 @@ test.each([1, 2, 3])('the pages yield the same state wherever a compaction is ki
     manifest = { ...manifestAfter(manifest, change), nextOffset: fixture.log.logEndOffset, epoch: 0 };
     await time.resolve(fixture.store.write(0, change, manifest));
     let outcome = 'killed';
-    const options = { store: fixture.store, partition: 0, isCancelled: () => false, keysMax: 600 };
+    const options = {
+      store: fixture.store,
+      partition: 0,
+      isCancelled: () => false,
+      supersedingKey: undefined,
+      keysMax: 600,
+    };
     void compactPages(options, manifest).then((result) => (outcome = typeof result === 'string' ? result : 'done'));
     await time.advance(below(12));
     outcomes.add(outcome);

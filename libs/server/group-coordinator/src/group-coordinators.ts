@@ -126,6 +126,7 @@ export class GroupCoordinators implements BrokerModule {
       what: 'groups',
       emptyImage: GroupsImage.empty,
       replay: (image, entries) => image.replay(decodeEntries(entries, decodeCoordinatorRecord, platform.logger)),
+      supersedingKey: undefined,
       createCoordinator: (partition, image) => new ActiveCoordinator(parts, partition, image),
     };
     this.#partitions = new CoordinatorPartitions(groups, `${logDirectoryPath}/.coordinator-state`);

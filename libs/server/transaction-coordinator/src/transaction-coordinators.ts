@@ -106,6 +106,7 @@ export class TransactionCoordinators implements BrokerModule {
           const records = entries.filter((entry) => 'key' in entry);
           return image.replay(decodeEntries(records, decodeTransactionRecord, platform.logger));
         },
+        supersedingKey: undefined,
         createCoordinator: (partition, image) => new ActiveTransactions(parts, partition, image),
       },
       `${logDirectoryPath}/.transaction-state`,
