@@ -110,6 +110,8 @@ export class SourceTraffic {
     const { source, allowsUncleanElections } = this.options;
     if (!allowsUncleanElections) return;
     await Promise.all(PARTITIONS.map((partition) => abortOpenTransactions(source.client('operator'), partition)));
+    // A follower can have a transaction whose records the leader had compacted away before the marker was lost.
+    for (const replica of source.bootstrap) await abortOpenTransactions(source.client('operator'), STATE, replica);
   }
 
   #createDeleter(): Worker {
