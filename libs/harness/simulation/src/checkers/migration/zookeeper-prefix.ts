@@ -30,7 +30,20 @@ export class ZookeeperPrefix {
     for (const [key, { leader }] of partitionsOf(image)) {
       if (!this.#leaders.has(key)) this.#leaders.set(key, isLoad && leader === NO_NODE ? undefined : leader);
     }
+    if (isLoad) this.#history.push({ offset: -Infinity, values: this.#beforeLoad(image) });
     this.#history.push({ offset: image.provenance.offset, values: storedValues(image) });
+  }
+
+  /** The load removes restarted brokers from the ISRs. ZooKeeper has those ISRs until /migration has the load's offset. */
+  #beforeLoad(image: MetadataImage): StoredValues {
+    const former = [...partitionsOf(image)].flatMap(([, record]) => {
+      const { topicId, partitionId, partitionEpoch, isr } = record;
+      if (this.written.state(topicId, partitionId, partitionEpoch) !== undefined) return [];
+      const stored = this.written.state(topicId, partitionId, partitionEpoch - 1)?.isr;
+      if (stored === undefined || !isr.every((id) => stored.includes(id))) return [];
+      return storedEntries({ ...record, isr: stored, partitionEpoch: partitionEpoch - 1 });
+    });
+    return new Map([...storedValues(image), ...former]);
   }
 
   /** Checks the metadata in ZooKeeper, which claims to have all records up to and including `offset`. */
