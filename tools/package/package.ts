@@ -65,7 +65,7 @@ const { metafile } = await build({
   metafile: true,
   logLevel: 'warning',
 });
-write('main.js', `#!/usr/bin/env node\n${read(directory, 'main.js')}`);
+write('main.js', `#!/usr/bin/env node\n${await compact(read(directory, 'main.js'))}`);
 write('tls.js', await compact(read(directory, 'tls.js')));
 for (const name of declared)
   write(`${name}.d.ts`, typescript.transpileDeclaration(read(app, 'src', `${name}.ts`), {}).outputText);
