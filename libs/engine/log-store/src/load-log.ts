@@ -1,4 +1,4 @@
-import { MalformedInput } from '@milena/bytes';
+import { MalformedInput, unlessMalformed } from '@milena/bytes';
 import { addOffset, maxOffset, minOffset, NO_EPOCH, ZERO_OFFSET, type Offset } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import { LeaderEpochCache, ProducerState, type EpochEntry } from '@milena/replication';
@@ -22,7 +22,6 @@ import { hasMovedUp, type BatchSurroundings } from './segments/moved-base-offset
 import { createPlaceholder, isPlaceholder } from './segments/placeholder';
 import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
-import { unlessMalformed } from './segments/unless-malformed';
 import { quarantine } from './segments/quarantine';
 import { replayProducers } from './rebuild-producers';
 import { isTornAppend, mayFollowInSegment, overflowsSegment, scanValidBatches } from './segments/scan-valid-batches';

@@ -1,4 +1,4 @@
-import { crc32c, MalformedInput } from '@milena/bytes';
+import { crc32c, MalformedInput, unlessMalformed } from '@milena/bytes';
 import { invariant, LruCache, NO_TIMESTAMP, type Offset, type TimestampMs } from '@milena/model';
 import type { Disk, DiskFile, DiskQueue } from '@milena/platform';
 import type { BatchHeader } from '@milena/record-batch';
@@ -14,7 +14,6 @@ import { segmentFileName } from './segment-files';
 import { SegmentTail } from './segment-tail';
 import { TimeIndex, type TimeIndexEntry } from './time-index';
 import { TransactionIndex, type AbortedTransaction, type RetainedAborted } from './transaction-index';
-import { unlessMalformed } from './unless-malformed';
 
 /** The file positions and relative offsets of a segment are int32. */
 export const INT32_MAX = 0x7fffffff;
