@@ -20,6 +20,7 @@ import { findCleanablePart } from './compaction/find-cleanable-part';
 import { deleteOldSegments, deleteRecordsBefore } from './segments/delete-segments';
 import { LogIntegrity } from './integrity/log-integrity';
 import { BackgroundLookup } from './disk-reads/background-lookup';
+import { findGapStart } from './disk-reads/find-gap-start';
 import { PreparedChange } from './disk-reads/prepared-change';
 import { findAborted } from './disk-reads/read-batches';
 import type { LogCorruption } from './disk-reads/read-verified';
@@ -376,6 +377,14 @@ export class PartitionLog {
   /** Returns the leader epoch of offset `at` according to the leader epoch cache, or -1 if unknown. */
   epochAt(at: Offset): number {
     return this.log.epochs.epochAt(at);
+  }
+
+  /**
+   * Resolves to the start of the offset gap that contains the offset before `at`, but at least to the local log start
+   * offset. Resolves to `at` if a batch contains that offset, or if a failed read leaves it unknown. Reads off the event loop.
+   */
+  async gapStartBefore(at: Offset): Promise<Offset> {
+    return this.unusable === undefined ? findGapStart(this.log, at) : at;
   }
 
   /**

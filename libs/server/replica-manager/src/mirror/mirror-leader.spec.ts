@@ -208,7 +208,11 @@ describe('the leader epochs of a read-only mirror', () => {
 
 describe('the followers of a read-only mirror', () => {
   /** Broker 1 has `tail` beyond the batch at offset 0, and is down while broker 2 leads and appends `next`. */
-  async function afterLeaderChange(tail: readonly Buffer[], next: readonly Buffer[], first = [sourceBatch(0, 1)]) {
+  async function afterLeaderChange(
+    tail: readonly Buffer[],
+    next: readonly Buffer[],
+    { first = [sourceBatch(0, 1)], meanwhile = async (_topic: MirroredTopic) => {} } = {},
+  ) {
     const topic = await MirroredTopic.on([1, 2]);
     await topic.copy(...first);
     topic.kill(2);
@@ -217,6 +221,7 @@ describe('the followers of a read-only mirror', () => {
     await topic.start(2);
     await topic.elect(2, [2]);
     await topic.copy(...next);
+    await meanwhile(topic);
     await topic.start(1);
     await topic.settle();
     expect(topic.partition.isr).toHaveLength(2);
@@ -238,8 +243,44 @@ describe('the followers of a read-only mirror', () => {
     expect((await afterLeaderChange(tail, next)).batchesOn(1)).toEqual(expected);
   });
 
+  describe.each([
+    ['another leader epoch', (topic: MirroredTopic) => topic.elect(2)],
+    ['the failover', (topic: MirroredTopic) => topic.makeWritable()],
+  ])('that have also missed %s', (_what, meanwhile) => {
+    it.each([
+      ['inside a gap before the next epoch', [sourceBatch(1, 1)], [sourceBatch(8, 4)], ['0@1', '8@4']],
+      ['that fill the gap', [sourceBatch(1, 1, { records: 7 })], [sourceBatch(8, 4)], ['0@1', '8@4']],
+      ['inside a gap of their epoch', [sourceBatch(1, 1)], [sourceBatch(8, 1)], ['0@1', '8@1']],
+      ['of two lost epochs', [sourceBatch(1, 1), sourceBatch(2, 3)], [sourceBatch(8, 4)], ['0@1', '8@4']],
+      ['in the gap before a segment', [sourceBatch(1, 1)], [sourceBatch(2 ** 33, 4)], ['0@1', `${2 ** 33}@4`]],
+    ])('discard records %s', async (_name, tail, next, expected) => {
+      expect((await afterLeaderChange(tail, next, { meanwhile })).batchesOn(1)).toEqual(expected);
+    });
+
+    it('retain the records that the leader has', async () => {
+      const tail = [sourceBatch(4, 1)];
+      const topic = await afterLeaderChange(tail, [...tail, sourceBatch(8, 4)], { meanwhile });
+      expect(topic.batchesOn(1)).toEqual(['0@1', '4@1', '8@4']);
+      expect(replicaOn(topic, 1).log.truncations).toBe(0);
+    });
+  });
+
+  it('discard the committed records of a truncation that they have missed', async () => {
+    const topic = await MirroredTopic.on([1, 2]);
+    await topic.copy(sourceBatch(0, 1), sourceBatch(1, 1, { producer: 'transactional' }));
+    topic.kill(2);
+    await topic.elect(1, [1]);
+    await topic.truncate(1);
+    await topic.copy(sourceBatch(8, 2));
+    await topic.elect(1);
+    await topic.start(2);
+    await topic.settle();
+    expect(topic.batchesOn(2)).toEqual(['0@1', '8@2']);
+    expect(replicaOn(topic, 2).readableEnd('committed')).toBe(9);
+  });
+
   it('discard all records if the new leader has none', async () => {
-    expect((await afterLeaderChange([sourceBatch(0, 3)], [], [])).batchesOn(1)).toEqual([]);
+    expect((await afterLeaderChange([sourceBatch(0, 3)], [], { first: [] })).batchesOn(1)).toEqual([]);
   });
 
   it('keep no transaction open whose marker the source has compacted away between two leaders', async () => {

@@ -3,6 +3,7 @@ import { offset, timestampMs, ZERO_OFFSET } from '@milena/model';
 import { silentLogger } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import { encodeBatch } from '@milena/record-batch';
+import { sourceBatch } from '../testing/mirrored-topic';
 import { completeCopy, copySlice } from './copy-log';
 
 function openLog(disk: MemoryDisk): PartitionLog {
@@ -86,4 +87,16 @@ test('a copy is not complete if the last offsets of its log have no batch', asyn
   const to = openLog(createMemoryDisk());
   await copySlice(from, to, 1 << 20);
   expect(completeCopy(from, to, 1 << 20)).not.toEqual({ ok: true, value: true });
+});
+
+test('the copy of a mirror starts over if its log was truncated and has continued after an offset gap', async () => {
+  const from = openLog(createMemoryDisk());
+  const to = openLog(createMemoryDisk());
+  from.markMirrored(10);
+  from.appendAsFollower(Buffer.concat([sourceBatch(0, 1), sourceBatch(1, 1)]));
+  await copySlice(from, to, 1 << 20);
+  from.truncateTo(offset(1));
+  from.appendAsFollower(sourceBatch(8, 2));
+  while (to.logEndOffset < from.logEndOffset) await copySlice(from, to, 1 << 20);
+  expect(contents(to)).toEqual(contents(from));
 });

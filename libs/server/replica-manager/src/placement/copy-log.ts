@@ -7,8 +7,10 @@ import { failure, success, type Result } from '@milena/model';
  */
 export async function copySlice(from: PartitionLog, to: PartitionLog, maxBytes: number): Promise<Result<number>> {
   for (;;) {
+    const { truncations } = from;
+    const isStale = from.firstLocalEpoch !== undefined && (await endsInMirroredGap(to, from));
     if (from.firstLocalEpoch !== undefined) to.markMirrored(from.firstLocalEpoch);
-    if (!isPrefix(to, from)) {
+    if (isStale || !isPrefix(to, from)) {
       if (from.localLogStartOffset === from.logStartOffset) to.startCopyOf(from);
       else await to.tiering.startCopyOf(from.tiering);
     }
@@ -17,8 +19,17 @@ export async function copySlice(from: PartitionLog, to: PartitionLog, maxBytes: 
     const attempt = from.fetch(wanted);
     // Without a wait for recent records, the copy catches up with a log that is being written.
     const read = attempt.kind === 'ready' || attempt.kind === 'failed' ? fetchResult(attempt) : await attempt.run();
-    if (isPrefix(to, from)) return append(to, read);
+    if (from.truncations === truncations && isPrefix(to, from)) return append(to, read);
   }
+}
+
+/**
+ * Whether `other` lacks the last batch of `log`, which is mirrored, and has not compacted it. It was then truncated, and has
+ * continued after an offset gap that hides this from the leader epochs (decision 88).
+ */
+async function endsInMirroredGap({ logEndOffset, latestEpoch }: PartitionLog, other: PartitionLog): Promise<boolean> {
+  if (latestEpoch < 0 || latestEpoch >= (other.firstLocalEpoch ?? 0)) return false;
+  return (await other.gapStartBefore(logEndOffset)) < logEndOffset && logEndOffset > other.firstDirtyOffset;
 }
 
 /** Returns the read that continues the copy, or undefined if `to` has caught up. */

@@ -166,6 +166,7 @@ export class ReplicaMoves {
   async #catchUp(move: ReplicaMove): Promise<boolean> {
     const { partition, target, copy } = move;
     while (this.#isActive(move)) {
+      const { truncations } = partition.log;
       const hasCapacity =
         copy.writtenOffset === copy.logEndOffset &&
         (copy.logEndOffset >= partition.log.logEndOffset || target.diskSpace.admitMoved(SLICE_BYTES));
@@ -176,6 +177,8 @@ export class ReplicaMoves {
       if (!hasCapacity) await this.#throttler.sleep(BLOCKED_RETRY_MS);
       else if (copied.value > 0) await this.#throttler.pause(copied.value);
       await target.logs.queue.drained();
+      // Only a slice finds out whether the copy of a mirror has outlived a truncation.
+      if (partition.log.truncations !== truncations) continue;
       // On a full disk, the writes are still queued.
       if (hasReachedEnd && copy.writtenOffset === copy.logEndOffset) return true;
     }

@@ -8,6 +8,7 @@ import type { ReplicaThrottle } from '../throttle/replica-throttle';
 import type { ReplicationThrottles } from '../throttle/replication-throttles';
 import { CatchUpReads } from './catch-up-reads';
 import { IncrementalFetchState } from './incremental-fetch-state';
+import { MirroredTails } from './mirrored-tails';
 import { validateFollowerPosition, readForFollower, replicaResult } from './read-for-follower';
 
 /**
@@ -42,6 +43,7 @@ export class FollowerSession {
   #active = new Map<Partition, ReplicaFetchPartition>();
   readonly #incremental = new IncrementalFetchState();
   readonly #throttles = new WeakMap<Partition, ReplicaThrottle>();
+  readonly #tails = new MirroredTails();
   readonly #catchUp = new CatchUpReads(() => this.options.onReadable());
 
   constructor(private readonly options: FollowerSessionOptions) {}
@@ -94,7 +96,7 @@ export class FollowerSession {
   /** Counts the fetch offsets as acknowledgements, unless the result is an error or a diverging epoch (KAFKA-13141). */
   acknowledgePositions({ replicaId, brokerEpoch }: ReplicaFetchRequest): void {
     for (const [partition, position] of this.#active) {
-      if (validateFollowerPosition(partition, replicaId, position) !== undefined) continue;
+      if (validateFollowerPosition(partition, replicaId, position, this.#tails) !== undefined) continue;
       const { fetchOffset, logStartOffset, cleanOffset, localLogStartOffset } = position;
       partition.asLeader.followerFetched({
         replicaId,
@@ -124,7 +126,7 @@ export class FollowerSession {
     for (const [partition, position] of this.#active) {
       const budget = { bytes: partitionsLeft > 0 ? maxBytes - bytes : 0, minOneBatch: bytes === 0, allocate };
       const result =
-        validateFollowerPosition(partition, replicaId, position) ??
+        validateFollowerPosition(partition, replicaId, position, this.#tails) ??
         readForFollower(
           partition,
           position,

@@ -1,11 +1,12 @@
 import type { LogRead } from '@milena/log-store';
-import { NO_OFFSET, success, ZERO_OFFSET, type Result } from '@milena/model';
+import { success, ZERO_OFFSET, type Result } from '@milena/model';
 import { readBatchExtent } from '@milena/record-batch';
-import { divergenceOf, type EpochEnd, type ReplicaFetchPartition, type ReplicaFetchResult } from '@milena/replication';
+import { divergenceOf, type ReplicaFetchPartition, type ReplicaFetchResult } from '@milena/replication';
 import { epochHistory } from '../partition/epoch-history';
 import type { Partition } from '../partition/partition';
 import { toRead, type CopyingBudget } from '../partition/read-records';
 import type { CatchUpReads } from './catch-up-reads';
+import type { MirroredTails } from './mirrored-tails';
 
 const NO_RECORDS = Buffer.alloc(0);
 
@@ -17,6 +18,7 @@ export function validateFollowerPosition(
   partition: Partition,
   replicaId: number,
   fetch: ReplicaFetchPartition,
+  tails: MirroredTails,
 ): ReplicaFetchResult | undefined {
   const error = partition.replicationError(fetch.currentLeaderEpoch);
   if (error !== undefined) return replicaResult(fetch, { error, currentLeader: partition.leader });
@@ -25,7 +27,8 @@ export function validateFollowerPosition(
     return replicaResult(fetch, { error: 'UNKNOWN_LEADER_EPOCH' });
   }
   const { logStartOffset, localLogStartOffset, logEndOffset } = partition.log;
-  const divergence = divergenceOf(epochHistory(partition), fetch) ?? tailOfFormerLeader(partition, replicaId, fetch);
+  const divergence = divergenceOf(epochHistory(partition), fetch) ?? tails.divergence(partition, replicaId, fetch);
+  if (divergence === 'pending') return replicaResult(fetch, { error: 'OFFSET_NOT_AVAILABLE' });
   const isOutside =
     fetch.fetchOffset < logStartOffset || (divergence === undefined && fetch.fetchOffset > logEndOffset);
   if (isOutside || divergence === 'out-of-range') {
@@ -41,20 +44,6 @@ export function validateFollowerPosition(
     });
   }
   return replicaResult(fetch, { highWatermark, logStartOffset, logEndOffset, divergingEpoch: divergence });
-}
-
-/**
- * Makes the follower of a read-only mirror discard what only an earlier leader gave it. The leader may have fetched the same
- * offsets of the same source epoch meanwhile, but after a compaction or a truncation of the source, which no epoch shows.
- */
-function tailOfFormerLeader(
-  { leaderState, settings }: Partition,
-  replicaId: number,
-  { fetchOffset, lastFetchedEpoch: epoch }: ReplicaFetchPartition,
-): EpochEnd | undefined {
-  if (!settings.isReadOnlyMirror || leaderState?.follower(replicaId)?.logEndOffset !== NO_OFFSET) return undefined;
-  const { epochStartOffset: endOffset } = leaderState;
-  return epoch >= 0 && fetchOffset > endOffset ? { epoch, endOffset } : undefined;
 }
 
 /** Reads records for a follower whose fetch position has passed `validateFollowerPosition`. */
