@@ -16,8 +16,8 @@ export interface ConnectionInfo {
 export interface KafkaConnection extends ConnectionInfo {
   /** Aborted when the connection closes, after which no response can be delivered. */
   readonly closed: AbortSignal;
-  /** Reports successful authentication, which lifts the limits for unauthenticated clients. */
-  markAuthenticated(): void;
+  /** Reports successful authentication, which lifts the limits for unauthenticated clients. Logs then name `principal`. */
+  markAuthenticated(principal: string): void;
   /** Closes the connection after the response to the in-flight request. */
   closeAfterResponse(): void;
 }

@@ -180,6 +180,19 @@ describe('a kafka listener', () => {
     await client.closed;
   });
 
+  it('names the authenticated principal when it logs a rejected request', async () => {
+    const logged: unknown[] = [];
+    const handle: FrameHandler = (_frame, connection) => {
+      connection.markAuthenticated('User:alice');
+      return Promise.reject(new Error('expired'));
+    };
+    await listen(handle, { logger: { ...silentLogger, warn: (_message, facts) => logged.push(facts) } });
+    const client = new Client(endpoint);
+    client.send('late');
+    await client.closed;
+    expect(logged).toMatchObject([{ principal: 'User:alice' }]);
+  });
+
   it('responds to the requests sent before the client half-closed the connection', async () => {
     const manual = createManualHandler();
     await listen(manual.handle);
@@ -244,7 +257,7 @@ describe('a kafka listener', () => {
 
   it('evicts a client that has sent requests without completing SASL, and never one that has completed it', async () => {
     const handle: FrameHandler = (frame, connection, turn) => {
-      if (frame.toString() === 'password') connection.markAuthenticated();
+      if (frame.toString() === 'password') connection.markAuthenticated('User:alice');
       return echo(frame, connection, turn);
     };
     const limits = { beforeLogin: { requestBytesMax: 100 } };

@@ -68,11 +68,14 @@ export class ServedConnection {
   #stalledSinceMs: number | undefined;
   /** When the socket last accepted a chunk of a response. */
   #lastSentMs = 0;
+  #info: ConnectionInfo;
 
   constructor(private readonly options: ServedConnectionOptions) {
     const { authenticationTimeoutMs, beforeLogin, requestBytesMax } = options.limits;
     const { authenticate = () => true } = options;
-    const admit = (): void => {
+    this.#info = options.info;
+    const admit = (principal: string): void => {
+      this.#info = { ...options.info, principal };
       this.#authenticationDeadlineMs = Infinity;
       this.#assembler.frameBytesMax = requestBytesMax;
       if (!authenticate()) this.drain();
@@ -99,7 +102,7 @@ export class ServedConnection {
   }
 
   get info(): ConnectionInfo {
-    return this.options.info;
+    return this.#info;
   }
 
   get #isClosed(): boolean {

@@ -11,7 +11,7 @@ export interface ClientConnection {
   /** Aborted when the connection closes, after which no response can be delivered. */
   readonly closed: AbortSignal;
   /** Marks the connection as authenticated, which lifts the listener's limits for unauthenticated clients. */
-  markAuthenticated(): void;
+  markAuthenticated(principal: string): void;
   /** Closes the connection after the response to the current request has been sent. */
   closeAfterResponse(): void;
 }

@@ -100,7 +100,7 @@ export class SaslSession {
     this.#endsAtMs = clock.monotonicMs() + lifetimeMs;
     this.#authenticated ??= { ...this.connection, principal };
     this.#exchange = undefined;
-    this.connection.markAuthenticated();
+    this.connection.markAuthenticated(principal);
     return success(lifetimeMs < Infinity ? lifetimeMs : 0);
   }
 
