@@ -78,6 +78,8 @@ async function cutoverOffsets(
 ): Promise<{ stableOffset: Offset; endOffset: Offset } | undefined> {
   const { log, leaderState, highWatermark } = partition;
   if (leaderState === undefined || log.unusable !== undefined) return undefined;
+  // Until a repair has ended, the log may not know all its transactions.
+  if (log.integrity.hasStaleState) return undefined;
   const endOffset = mirroredEnd(log, topic);
   if (highWatermark < endOffset) return undefined;
   // Before the read, which may miss a transaction that is aborted while it runs.

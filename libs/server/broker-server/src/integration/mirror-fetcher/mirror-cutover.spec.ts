@@ -1,6 +1,6 @@
 import { INITIAL_MIRROR_PARTITION } from '@milena/metadata';
 import { NO_OFFSET, offset } from '@milena/model';
-import { TOPIC, writeInTransaction } from '@milena/replica-manager/testing';
+import { replicaOn, TOPIC, writeInTransaction } from '@milena/replica-manager/testing';
 import { MirrorFixture } from '../../testing/mirror-fixture';
 
 const PARTITION = { topicId: TOPIC.id, partitionId: 0 };
@@ -71,4 +71,17 @@ it.each([
   await fixture.time.advance(2_000);
   const { cutover } = fixture.log.image.mirrorPartition(TOPIC.id, 0)!;
   expect(cutover).toEqual({ mirrorEndOffset, sourceEndOffset: 4, mirrorStableOffset: 1 });
+});
+
+it('the cutover is not reported from a log whose transactions are unknown', async () => {
+  const fixture = await failedOver();
+  const { integrity } = replicaOn(fixture, 1).log;
+  const stableOffset = () => fixture.log.image.mirrorPartition(TOPIC.id, 0)?.cutover?.mirrorStableOffset;
+  await fixture.time.resolve(integrity.markStateStale(offset(0)));
+  fixture.changePartition({ leader: 1, isr: [1] });
+  await fixture.time.advance(2_000);
+  expect([integrity.hasStaleState, stableOffset()]).toEqual([true, NO_OFFSET]);
+  await fixture.time.resolve(integrity.rebuildDerivedState({ pause: () => Promise.resolve(true) }));
+  await fixture.time.advance(2_000);
+  expect(stableOffset()).toBe(1);
 });
