@@ -6,7 +6,7 @@ import { listObjects, topicPrefix } from '@milena/remote-log';
 import { listBackups, parseBackupKey } from '../format/backup-keys';
 import { copyMarkerKey } from '../format/copy-markers';
 import { MetadataBackup, type BackupTopic } from '../format/metadata-entries';
-import { pointTimeMs, pointTimeText } from '../format/point-keys';
+import { pointTimeMs, pointTimeText, PURGED_PREFIX } from '../format/point-keys';
 import type { KnownTopic, PointCatalog } from '../points/point-catalog';
 import { storeFailure } from '../store-failure';
 import { listPartitions, withoutRolledBack } from './list-partitions';
@@ -154,7 +154,15 @@ async function restoreTiered(pass: RestorePass, restorer: TopicRestorer, topic: 
   const unmarked = await store.delete([markerKey], signal);
   if (!unmarked.ok)
     pass.platform.logger.warn('failed to delete the marker of a topic restore', { error: unmarked.error.message });
-  return outcome;
+  return outcome.ok ? checkNotPurged(pass, topic) : outcome;
+}
+
+/** Only this broker knows of the restore. A purge on a new coordinator takes its copies for those of an interrupted one. */
+async function checkNotPurged(pass: RestorePass, { id, name }: PlannedTopic): Promise<Result<void>> {
+  const markers = await listObjects(pass, PURGED_PREFIX + id);
+  if (!markers.ok) pass.report.warn(`The restore could not check for a concurrent purge: ${markers.error.message}`);
+  if (!markers.ok || markers.value.size === 0) return success(undefined);
+  return failure('POLICY_VIOLATION', `A purge has deleted records of topic '${name}' during its restore. Delete it.`);
 }
 
 /** Deletes what a failed restore has copied for a topic that was not created. Returns whether nothing remains. */

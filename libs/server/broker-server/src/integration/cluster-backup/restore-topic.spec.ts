@@ -258,6 +258,18 @@ describe('the restore of one topic', () => {
     expect([...cluster.topicKeys(), ...cluster.uploads('copies')]).toEqual([]);
   });
 
+  it('fails if another coordinator has begun to purge its copies', async () => {
+    const cluster = await runningCluster();
+    cluster.objectService.inject({ operation: 'put', keyIncludes: '.manifest', latencyMs: 5_000 });
+    const purge = () => {
+      for (const key of cluster.uploads('copies'))
+        cluster.objectService.objects.set(`${STORE_URL}/backup/purged/${key.split('/').at(-1)}`, Buffer.alloc(0));
+    };
+    cluster.time.timers.after(2_000, purge);
+    const { error } = await cluster.restore({ topic: TOPIC.name, newTopic: 'copy' });
+    expect(error?.message).toContain("A purge has deleted records of topic 'copy'");
+  });
+
   it('keeps its copies in a purge once they are a topic, also a deleted one, although their marker has stayed', async () => {
     const cluster = await runningCluster();
     const purge = () => cluster.time.resolve(cluster.backup().purgeDeletedTopic(TOPIC.name));
