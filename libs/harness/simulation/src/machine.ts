@@ -311,6 +311,11 @@ export class Machine {
     if (this.#incarnation !== undefined) this.#diskErrors.stall(forMs);
   }
 
+  /** Virtual time in milliseconds at which `fillDisk` was last in effect. */
+  get diskLastFullMs(): number {
+    return this.#diskErrors.lastFullMs;
+  }
+
   /** Leaves only `freeBytes` of free space. The process may exit only if its metadata log needs more than that. */
   fillDisk(freeBytes: number): void {
     if (this.#incarnation !== undefined) this.#diskErrors.fill(freeBytes);

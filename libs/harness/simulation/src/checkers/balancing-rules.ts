@@ -9,21 +9,32 @@ import {
 import { NO_NODE } from '@milena/model';
 import type { World } from '../world';
 
+/** The interval at which a broker reads its free space, and so the longest time until it notices more of it. */
+const SPACE_CHECK_MS = 1_000;
+
 /** Checks B1 to B6, the rules of balances, maintenance and decommissions, on each committed batch. */
 export class BalancingRules {
   #before = emptyImage;
   /** Reassignments that a cancelled balance had to leave running. They do not count towards the next one's bound. */
   #leftovers: ReadonlySet<string> = new Set();
 
-  constructor(private readonly world: World) {}
+  /** The virtual time at which each move last started, by `moveKey`. */
+  readonly #startedAtMs = new Map<string, number>();
+
+  constructor(
+    private readonly world: World,
+    private readonly diskLastFullMs: (brokerId: number) => number,
+  ) {}
 
   committed(records: readonly MetadataRecord[], after: MetadataImage): void {
     const before = this.#before;
     this.#before = after;
     if (after.balance?.id !== before.balance?.id) this.#leftovers = new Set(reassigning(before, () => true));
-    if (records.some((record) => record.type === 'BalanceMoveRecord' && record.state === 'STARTED')) {
-      this.#checkBound(after);
-    }
+    const started = records.flatMap((record) =>
+      record.type === 'BalanceMoveRecord' && record.state === 'STARTED' ? [moveKey(record.move)] : [],
+    );
+    for (const key of started) this.#startedAtMs.set(key, this.world.time.nowMs());
+    if (started.length > 0) this.#checkBound(after);
     for (const record of records) this.#checkRecord(record, before, after);
   }
 
@@ -44,10 +55,12 @@ export class BalancingRules {
     }
   }
 
-  /** Checks B1 when a move starts. Moves that wait for a broker do not count, and continue when it is back. */
+  /** Checks B1 when a move starts. Moves that wait for a broker or for its free space do not count. */
   #checkBound(image: MetadataImage): void {
-    const canCopy = ({ leader, addingReplicas }: PartitionState): boolean =>
-      leader !== NO_NODE && addingReplicas.every((id) => isActiveBroker(image.broker(id)));
+    const hasHadSpace = (id: number, key: string) =>
+      this.diskLastFullMs(id) + SPACE_CHECK_MS < (this.#startedAtMs.get(key) ?? Infinity);
+    const canCopy = ({ leader, addingReplicas }: PartitionState, key: string): boolean =>
+      leader !== NO_NODE && addingReplicas.every((id) => isActiveBroker(image.broker(id)) && hasHadSpace(id, key));
     const moving = reassigning(image, canCopy).filter((key) => !this.#leftovers.has(key)).length;
     const bound = image.balance?.concurrentMovesMax ?? 0;
     if (moving > bound) this.world.report('B1 bounded moves', `${moving} partitions move, but the bound is ${bound}`);
@@ -99,10 +112,14 @@ function rackCount(image: MetadataImage, replicas: readonly number[]): number {
   return new Set(replicas.map((id) => image.broker(id)?.rack)).size;
 }
 
-function reassigning(image: MetadataImage, selects: (state: PartitionState) => boolean): readonly string[] {
+function reassigning(
+  image: MetadataImage,
+  selects: (state: PartitionState, key: string) => boolean,
+): readonly string[] {
   return [...image.topics()].flatMap((topic) =>
-    [...topic.partitions()].flatMap((state, partition) =>
-      state.addingReplicas.length > 0 && selects(state) ? [moveKey({ topicId: topic.id, partition })] : [],
-    ),
+    [...topic.partitions()].flatMap((state, partition) => {
+      const key = moveKey({ topicId: topic.id, partition });
+      return state.addingReplicas.length > 0 && selects(state, key) ? [key] : [];
+    }),
   );
 }

@@ -35,6 +35,7 @@ export class DiskErrorInjector {
   #fills = 0;
   #isStalled = false;
   #stalledUntil = 0;
+  #fullUntil = -Infinity;
   #stalls = 0;
 
   constructor(
@@ -125,6 +126,11 @@ export class DiskErrorInjector {
     return this.#isStalled ? this.world.time.nowMs() : this.#stalledUntil;
   }
 
+  /** Virtual time in milliseconds at which the disk was last full. */
+  get lastFullMs(): number {
+    return this.#isFull ? this.world.time.nowMs() : this.#fullUntil;
+  }
+
   fill(freeBytes: number): void {
     const { disk } = this.machine;
     disk.setCapacity(disk.usedBytes() + freeBytes);
@@ -191,6 +197,7 @@ export class DiskErrorInjector {
 
   #freeSpace(): void {
     this.machine.disk.setCapacity(Infinity);
+    this.#fullUntil = this.lastFullMs;
     this.#isFull = false;
   }
 

@@ -87,7 +87,10 @@ class GrowingCluster {
     const { brokers } = this.nodes;
     const survivesCrashes = this.#guarantee.name !== 'one power cut';
     this.records = new AcknowledgedRecords({ world, brokers, image: this.#image, survivesCrashes });
-    this.#rules = new BalancingRules(world);
+    this.#rules = new BalancingRules(
+      world,
+      (id) => brokers.find(({ nodeId }) => nodeId === id)?.machine.diskLastFullMs ?? -Infinity,
+    );
     checkers.truth.watch((records, after) => this.#rules.committed(records, after));
     const bootstrap = brokers.map(({ endpoint }) => endpoint);
     const onReported: RecordTrafficOptions['onReported'] = (...what) => this.records.checkSeenByClient(...what);
