@@ -81,7 +81,8 @@ it('the cutover is not reported from a log whose transactions are unknown', asyn
   fixture.changePartition({ leader: 1, isr: [1] });
   await fixture.time.advance(2_000);
   expect([integrity.hasStaleState, stableOffset()]).toEqual([true, NO_OFFSET]);
-  await fixture.time.resolve(integrity.rebuildDerivedState({ pause: () => Promise.resolve(true) }));
+  const request = { isCompacted: false, highWatermark: offset(4), pause: () => Promise.resolve(true) };
+  await fixture.time.resolve(integrity.rebuildDerivedState(request));
   await fixture.time.advance(2_000);
   expect(stableOffset()).toBe(1);
 });
