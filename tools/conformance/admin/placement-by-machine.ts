@@ -87,7 +87,7 @@ async function expectCancellationRejected(cluster: Cluster) {
     anyExit: true,
     timeoutMs: BOUND_MS,
   });
-  match(stdout + stderr, /without brokers 3, the committed records may be on too few machines/);
+  match(stdout + stderr, /without broker\(s\) 3, too few in-sync replicas would remain/);
   await operated.deleteTopics();
 }
 
