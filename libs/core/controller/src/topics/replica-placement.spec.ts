@@ -88,6 +88,20 @@ describe('placing replicas', () => {
     );
   });
 
+  it.each([
+    { count: 6, racks: 3 },
+    { count: 5, racks: 1 },
+  ])('gives each of $count brokers in $racks racks the same number of replicas', ({ count, racks }) => {
+    const ids = [...Array(count).keys()];
+    const brokers = ids.map((id) => ({ id, machine: `m${id}`, rack: `r${id % racks}`, usable: true }));
+    for (let seed = 1; seed <= 100; seed += 1) {
+      const request = { brokers, partitions: 3 * count, replicationFactor: 3, draw: drawFrom(seed) };
+      const first = placeReplicas(request);
+      const replicas = [...first, ...placeReplicas({ ...request, placed: first })].flat();
+      expect(ids.map((id) => replicas.filter((each) => each === id).length)).toEqual(ids.map(() => 18));
+    }
+  });
+
   it('makes no fenced broker a leader, and gives it replicas only when a rack or the replication factor needs it', () => {
     const brokers = [1, 2, 3, 4].map((id) => ({ id, machine: `m${id}`, rack: `r${id}`, usable: id <= 2 }));
     const placed = placeReplicas({ brokers, partitions: 20, replicationFactor: 3, draw: drawFrom(1) });

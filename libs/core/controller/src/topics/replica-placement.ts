@@ -47,7 +47,7 @@ interface Candidate {
 /**
  * Chooses the replicas of each new partition of a topic, preferred leader first. Leaders are spread over the usable
  * brokers so that their counts differ by at most one, and then over the machines. Followers prefer the machines and then the
- * racks with the fewest replicas of the partition, then usable brokers, then the brokers with the fewest replicas of the
+ * racks with the fewest replicas of the partition, then usable brokers, then the brokers with the fewest followers of the
  * topic. Failure domains come first, as racks do in Kafka: an outage ends, but the assignment stays. Ties are broken
  * randomly, so that partitions do not form fixed groups of brokers and topics do not all start on the same broker.
  */
@@ -88,6 +88,8 @@ function compareFollowers(left: Candidate, right: Candidate): number {
     left.machine.chosen - right.machine.chosen ||
     left.rack.chosen - right.rack.chosen ||
     Number(right.broker.usable) - Number(left.broker.usable) ||
+    // Every broker will get its share of leaders, also one that has too few so far.
+    left.replicas - left.leaders - (right.replicas - right.leaders) ||
     left.replicas - right.replicas
   );
 }
