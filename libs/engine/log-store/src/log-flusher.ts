@@ -3,9 +3,9 @@ import { DiskError, type Disk, type DiskQueue } from '@milena/platform';
 import type { LeaderEpochCache } from '@milena/replication';
 import { markFailedSync } from './checkpoints/failed-sync';
 import { formatLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
+import { syncSnapshot } from './checkpoints/producer-snapshots';
 import type { LogSegment } from './segments/log-segment';
 import type { PartitionMetadata } from './checkpoints/partition-metadata';
-import { segmentFileName } from './segments/segment-files';
 import type { SegmentList } from './segments/segment-list';
 import { parentDirectory, replaceFile } from './checkpoints/small-file';
 
@@ -233,23 +233,10 @@ export class LogFlusher {
     return this.#recoveryPoint;
   }
 
-  async #syncSnapshot(at: Offset): Promise<void> {
-    const { disk, dir } = this.log;
-    const path = `${dir}/${segmentFileName(at, 'snapshot')}`;
-    // A truncation or retention may have deleted it meanwhile.
-    if (!disk.exists(path)) return;
-    const file = disk.open(path);
-    try {
-      await file.fdatasync();
-    } finally {
-      file.close();
-    }
-  }
-
   async #syncMetadata(marks: DirtyFlags): Promise<void> {
     const { disk, dir, epochs, metadata } = this.log;
     await metadata.save();
-    if (marks.snapshot !== undefined && !this.#isStopped) await this.#syncSnapshot(marks.snapshot);
+    if (marks.snapshot !== undefined && !this.#isStopped) await syncSnapshot(disk, dir, marks.snapshot);
     if (this.#isStopped) return;
     if (marks.epochs) {
       const text = formatLeaderEpochCheckpoint(epochs.entries);

@@ -1,6 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { invariant, type Offset, type TimestampMs } from '@milena/model';
 import { DiskError } from '@milena/platform';
+import { syncSnapshot } from '../checkpoints/producer-snapshots';
 import { CorruptBatch } from '../disk-reads/read-verified';
 import { ScanInterrupted } from '../integrity/segment-reader';
 import type { LogState } from '../log-state';
@@ -43,9 +44,9 @@ export async function deleteUploadedSegments(
   const isDeletable = (): boolean =>
     isOpen() && log.truncations === truncations && segments.all.indexOf(first) > 0 && first.baseOffset <= uploadedEnd();
   if (!(await confirm(first.baseOffset)) || !isDeletable()) return 0;
-  await persistStateAt(log, first.baseOffset, isOpen);
-  if (!isDeletable()) return 0;
-  const index = segments.all.indexOf(first);
+  const end = await persistStateAt(log, first.baseOffset, isOpen);
+  const index = segments.all.findIndex(({ baseOffset }) => baseOffset === end);
+  if (index <= 0 || !isDeletable()) return 0;
   invariant(log.startMarker.offset !== undefined, 'only a tiered log has a local retention', { dir: log.options.dir });
   dropFirstSegments(log, index);
   return index;
@@ -66,15 +67,39 @@ function countUpToCorrupt({ segments, snapshots, logEndOffset }: LogState, uploa
 /**
  * Makes the leader epochs and the producer snapshot at `at` durable, because the batches from which they could be rebuilt
  * are about to be deleted. Neither a full disk nor corrupt batches may prevent the deletion, which is the cure for both.
+ * Returns the offset below which the deletion may go ahead.
  */
-async function persistStateAt(log: LogState, at: Offset, isOpen: () => boolean): Promise<void> {
+async function persistStateAt(log: LogState, at: Offset, isOpen: () => boolean): Promise<Offset | undefined> {
   try {
     await producersAt(log, at, isOpen);
     log.flusher.snapshotNeeded(at);
     await log.flusher.flush();
   } catch (error) {
-    const isDiskFull = error instanceof DiskError && error.isOutOfSpace;
-    const isUnreadable = [CorruptBatch, MalformedInput, ScanInterrupted].some((kind) => error instanceof kind);
-    if (!isDiskFull && !isUnreadable) throw error;
+    // The remote log can restore the epochs, but without the snapshot the replica would accept duplicates after a crash.
+    if (isDiskFull(error)) return log.producers.size === 0 ? at : lastDurableSnapshot(log, at, isOpen);
+    if (![CorruptBatch, MalformedInput, ScanInterrupted].some((kind) => error instanceof kind)) throw error;
   }
+  return at;
+}
+
+/** Returns the last segment base up to `upTo` whose producer snapshot was written before the disk filled, and fsyncs that. */
+async function lastDurableSnapshot(log: LogState, upTo: Offset, isOpen: () => boolean): Promise<Offset | undefined> {
+  const { segments, snapshots, queue, options } = log;
+  for (const { baseOffset } of segments.all.slice(1).reverse()) {
+    if (baseOffset > upTo || !isOpen() || !snapshots.offsets().includes(baseOffset)) continue;
+    try {
+      await queue.withoutBlocking(() => snapshots.loadNewest(baseOffset, baseOffset));
+      if (await syncSnapshot(options.disk, options.dir, baseOffset)) return baseOffset;
+    } catch (error) {
+      if (isDiskFull(error)) continue;
+      // A failed fsync must not be repeated.
+      if (error instanceof DiskError) log.flusher.fail(error);
+      throw error;
+    }
+  }
+  return undefined;
+}
+
+function isDiskFull(error: unknown): boolean {
+  return error instanceof DiskError && error.isOutOfSpace;
 }

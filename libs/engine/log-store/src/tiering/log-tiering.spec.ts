@@ -463,6 +463,21 @@ describe('a tiered log', () => {
     expect(await deleteBelow(log, 24)).toBe(2);
   });
 
+  it.each([
+    [[20], 1],
+    [[10, 20], 0],
+  ])('deletes on a full disk only up to a producer snapshot, if those at %j are missing', async (missing, count) => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    await log.flush();
+    removeSnapshots(disk, ...missing);
+    disk.setCapacity(disk.usedBytes());
+    expect(await deleteBelow(log, 24)).toBe(count);
+    await log.abandon();
+    disk.setCapacity(Infinity);
+    expect([...open(disk).producers()]).toHaveLength(1);
+  });
+
   it('deletes an uploaded segment that is corrupt before its time', async () => {
     const disk = createMemoryDisk();
     const log = threeSegments(disk);
