@@ -29,6 +29,8 @@ const TIERING = {
   'remote.log.manager.task.interval.ms': '500',
   'log.retention.check.interval.ms': '500',
 };
+/** A recovery point uploads the active segment too, which Kafka never does. */
+const NO_BACKUP = { 'remote.log.backup.interval.ms': '-1' };
 
 function startKafka(directory: string) {
   const set = {
@@ -84,7 +86,7 @@ export async function run(note: Note) {
   const kafkaStore = startDirectoryStore();
   const [kafka, milena] = await Promise.allSettled([
     startKafka(kafkaStore.directory),
-    startCombinedNodes({ count: 1, set: { ...TIERING, 'remote.log.storage.url': store.url() } }),
+    startCombinedNodes({ count: 1, set: { ...TIERING, ...NO_BACKUP, 'remote.log.storage.url': store.url() } }),
   ]);
   try {
     if (kafka.status === 'rejected') throw kafka.reason;

@@ -1,6 +1,6 @@
 import { startApacheKafka } from '../harness/apache-kafka.ts';
 import type { Note, CaseContext } from '../harness/case-context.ts';
-import { produceLines, readAll } from '../harness/clients/kcat.ts';
+import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.ts';
 import { kafka3ClassPath } from '../harness/prerequisites.ts';
 import { expect, until } from '../harness/process.ts';
 
@@ -34,6 +34,14 @@ export async function run(note: Note, { startCluster }: CaseContext) {
 
     await restartShim();
     kafka = await startApacheKafka(options);
+    // Kafka listens before its controller has sent it the list of brokers, and cannot create a topic until then.
+    const { address } = kafka;
+    await until('Kafka to list itself', WITHIN_MS, () =>
+      metadataOf(address).then(
+        ({ brokers }) => brokers.length > 0,
+        () => false,
+      ),
+    );
     // Kafka creates each of these topics in ZooKeeper, and its controller learns of it through a watch.
     await produceLines(kafka.address, 'before', 'first\n');
     await cluster.kill9('controller', await cluster.activeController(WITHIN_MS));
