@@ -61,7 +61,10 @@ export class PartitionHistory {
   /** Returns the predecessor of a local log that starts at `offset`. */
   batchBefore(offset: number): WrittenBatch | undefined {
     const required = batchAt(this.required, offset - 1);
-    return required?.header.nextOffset === offset ? required : this.#remoteBatches.get(offset);
+    if (required?.header.nextOffset === offset) return required;
+    // Retention may have emptied the log of an unclean leader, and a power failure may bring its records back.
+    const [only, other] = this.#batches.get(offset)?.values() ?? [];
+    return this.#remoteBatches.get(offset) ?? (other === undefined ? only : undefined);
   }
 
   /** Returns the chain that the leader of `epoch` must serve. The remote log wins against the leader's own log. */
