@@ -17,7 +17,7 @@ export const title =
   '300 consumers that stop reading and 300 unfinished requests take little memory and do not block a producer';
 export const needs = ['kcat'];
 export const tier = 'rotation';
-export const timeoutMs = 120_000;
+export const timeoutMs = 180_000;
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 
 const topic = 'large';
@@ -29,7 +29,8 @@ const stalledForMs = 20_000;
 const aboveIdleMib = 300;
 /** A broker that served the producer only after the stalled clients had gone would take 20 s. */
 const produceWithinMs = 3_000;
-const backWithinMs = 10_000;
+/** The buffers are garbage after a few seconds, but an idle broker can take half a minute to collect them. */
+const backWithinMs = 60_000;
 /** Memory growth allowed after the stalled clients have gone, because a process never shrinks back completely. */
 const leftMib = 150;
 /** Node's TLS buffers, on average for both kinds of client. After they are freed, malloc retains much of their memory. */
