@@ -135,6 +135,7 @@ export class PartitionHistory {
       const { nextOffset, baseOffset, isTransactional, isControl } = batch.header;
       const isAdjacent = baseOffset <= this.remoteStart || batch.previous === this.remoteLast;
       batch.remoteOutcome = outcomes.get(batch);
+      batch.uploadedMs = this.world.time.nowMs();
       if (!batch.isCommitted || !contains(this.required, batch)) {
         this.report(TIERING.remoteLog, `${batchText(batch)} was uploaded, but is not committed`);
       } else if (!isAdjacent) {

@@ -57,8 +57,11 @@ export function checkFetch(history: PartitionHistory, fetch: CheckedFetch): void
     if (batch.marker !== undefined) continue;
     const outcome = batch.header.isTransactional ? (batch.remoteOutcome ?? outcomes.get(batch) ?? 'open') : 'commit';
     const isVisible = visible.has(batch.header.lastOffset);
+    const shown = isVisible ? 'commit' : 'abort';
+    if (outcome === shown) continue;
     // An unclean leader may have had its own marker before another one uploaded the transaction with the other outcome.
-    if ([outcome, outcomes.get(batch)].includes(isVisible ? 'commit' : 'abort')) continue;
+    const beforeUpload = expected.filter(({ seenMs }) => seenMs < (batch.uploadedMs ?? -Infinity));
+    if (outcomesOf(beforeUpload).get(batch) === shown) continue;
     const text = `${isVisible ? 'shows' : 'hides'} ${batchText(batch)}, whose outcome is: ${outcome}`;
     return report('T5 aborted transactions of a fetch', text);
   }

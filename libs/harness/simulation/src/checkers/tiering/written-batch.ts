@@ -11,4 +11,6 @@ export interface WrittenBatch extends ChainedBatch<WrittenBatch> {
   isReleased: boolean;
   /** The outcome that the batch's transaction had when the batch entered the remote log. It must never change. */
   remoteOutcome: TransactionOutcome | undefined;
+  /** Virtual time at which the batch last entered the remote log. */
+  uploadedMs?: number;
 }
