@@ -40,7 +40,7 @@ interface Candidate {
   readonly machine: FailureDomain;
   readonly rack: FailureDomain;
   leaders: number;
-  replicas: number;
+  followers: number;
   isChosen: boolean;
 }
 
@@ -79,7 +79,9 @@ export function placeReplicas({
 }
 
 function compareLeaders(left: Candidate, right: Candidate): number {
-  return left.leaders - right.leaders || left.machine.leaders - right.machine.leaders || left.replicas - right.replicas;
+  return (
+    left.leaders - right.leaders || left.machine.leaders - right.machine.leaders || left.followers - right.followers
+  );
 }
 
 function compareFollowers(left: Candidate, right: Candidate): number {
@@ -89,8 +91,8 @@ function compareFollowers(left: Candidate, right: Candidate): number {
     left.rack.chosen - right.rack.chosen ||
     Number(right.broker.usable) - Number(left.broker.usable) ||
     // Every broker will get its share of leaders, also one that has too few so far.
-    left.replicas - left.leaders - (right.replicas - right.leaders) ||
-    left.replicas - right.replicas
+    left.followers - right.followers ||
+    left.leaders - right.leaders
   );
 }
 
@@ -106,7 +108,7 @@ function candidatesOf(brokers: readonly PlacementBroker[], placed: readonly (rea
   for (const broker of brokers) {
     const machine = domainIn(machines, broker.machine);
     const rack = domainIn(racks, broker.rack);
-    byId.set(broker.id, { broker, machine, rack, leaders: 0, replicas: 0, isChosen: false });
+    byId.set(broker.id, { broker, machine, rack, leaders: 0, followers: 0, isChosen: false });
   }
   for (const replicas of placed) {
     for (const id of replicas) {
@@ -118,10 +120,12 @@ function candidatesOf(brokers: readonly PlacementBroker[], placed: readonly (rea
 }
 
 function count(candidate: Candidate, { isLeader }: { readonly isLeader: boolean }): void {
-  candidate.replicas++;
-  if (!isLeader) return;
-  candidate.leaders++;
-  candidate.machine.leaders++;
+  if (isLeader) {
+    candidate.leaders++;
+    candidate.machine.leaders++;
+  } else {
+    candidate.followers++;
+  }
 }
 
 function setChosen(candidate: Candidate, isChosen: boolean): void {
