@@ -1,21 +1,18 @@
 import { maxOffset, success, type Offset, type Result, type TimestampMs } from '@milena/model';
-import { batchesOf, type BatchView } from '@milena/record-batch';
+import type { BatchView } from '@milena/record-batch';
 import { findInBatch, newestInBatch, type FoundRecord } from '../find-by-timestamp';
 import type { LogState } from '../log-state';
 import type { TimestampedOffset } from '../partition-log-types';
 import { located, locatedNewest, segmentWithMaxTimestamp } from '../query-log';
+import { batchesAfter } from './batches-after';
 import { findBoundary } from './find-boundary';
-import { readVerified, type SegmentView } from './read-verified';
+import type { SegmentView } from './read-verified';
 import { firstInSegments, runRead, viewOf } from './run-read';
-
-const SCAN = { maxBytes: 64 * 1024, allocate: (bytes: number) => Buffer.allocUnsafe(bytes) };
 
 /** Iterates over the verified batches of a segment, from the one that contains offset `from`. */
 async function* batchesFrom(view: SegmentView, from: Offset): AsyncGenerator<BatchView> {
-  for (let start = await findBoundary(view, from); start.position < view.size;) {
-    const { bytes, end } = await readVerified(view, start, SCAN);
-    for (const batch of batchesOf(bytes)) if (batch.header.lastOffset >= from) yield batch;
-    start = end;
+  for await (const batch of batchesAfter(view, await findBoundary(view, from))) {
+    if (batch.header.lastOffset >= from) yield batch;
   }
 }
 
