@@ -3,9 +3,9 @@ import { DiskError, type Disk, type DiskQueue } from '@milena/platform';
 import type { LeaderEpochCache } from '@milena/replication';
 import { markFailedSync } from './checkpoints/failed-sync';
 import { formatLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
-import { syncSnapshot } from './checkpoints/producer-snapshots';
 import type { LogSegment } from './segments/log-segment';
 import type { PartitionMetadata } from './checkpoints/partition-metadata';
+import { segmentFileName } from './segments/segment-files';
 import type { SegmentList } from './segments/segment-list';
 import { parentDirectory, replaceFile } from './checkpoints/small-file';
 
@@ -32,6 +32,19 @@ interface DirtyFlags {
   readonly parents: readonly string[];
   readonly epochs: boolean;
   readonly snapshot: Offset | undefined;
+}
+
+/** Fsyncs the producer snapshot at `at`. Resolves to false if there is none, as after a truncation or retention. */
+async function syncSnapshot(disk: Disk, dir: string, at: Offset): Promise<boolean> {
+  const path = `${dir}/${segmentFileName(at, 'snapshot')}`;
+  if (!disk.exists(path)) return false;
+  const file = disk.open(path);
+  try {
+    await file.fdatasync();
+    return true;
+  } finally {
+    file.close();
+  }
 }
 
 /**
@@ -171,6 +184,25 @@ export class LogFlusher {
     return this.#queued;
   }
 
+  /**
+   * Makes only the producer snapshot at `at` durable, which may succeed on a disk that is too full for `flush`. Resolves
+   * to false if there is no such snapshot, or no space for it. Rejects with DiskError, and then sets `failure`.
+   */
+  async flushSnapshot(at: Offset): Promise<boolean> {
+    if (this.#failure !== undefined) throw this.#failure;
+    const { disk, dir } = this.log;
+    try {
+      if (this.#isStopped || !(await syncSnapshot(disk, dir, at))) return false;
+      await disk.fsyncDirectory(dir);
+      return true;
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      if (this.#isStopped || error.isOutOfSpace) return false;
+      await this.#failSync(error);
+      throw error;
+    }
+  }
+
   #start(): Promise<Offset> {
     const running = this.#syncAll().finally(() => {
       this.#running = undefined;
@@ -204,18 +236,19 @@ export class LogFlusher {
       if (!(error instanceof DiskError)) throw error;
       // The directory was renamed during the flush because the partition was removed, so the error does not matter.
       if (this.#isStopped) return this.#recoveryPoint;
-      if (error.isOutOfSpace) {
-        this.#restoreDirtyFlags(marks);
-      } else {
-        markFailedSync(this.log.disk, this.log.dir);
-        // The owner may exit when it learns of the failure, and the next start needs the marker.
-        const marked = this.log.queue.drained();
-        if (marked !== undefined) await marked;
-        this.fail(error);
-      }
+      if (error.isOutOfSpace) this.#restoreDirtyFlags(marks);
+      else await this.#failSync(error);
       throw error;
     }
     return this.#isStopped ? this.#recoveryPoint : this.#reach(end);
+  }
+
+  async #failSync(error: DiskError): Promise<void> {
+    markFailedSync(this.log.disk, this.log.dir);
+    // The owner may exit when it learns of the failure, and the next start needs the marker.
+    const marked = this.log.queue.drained();
+    if (marked !== undefined) await marked;
+    this.fail(error);
   }
 
   /** Restores the dirty flags after a flush ran out of disk space, so that the next flush repeats all the work. */

@@ -12,19 +12,6 @@ interface LoadedProducers {
   readonly entries: readonly ProducerEntry[];
 }
 
-/** Fsyncs the snapshot at `at`. Resolves to false if there is none, as after a truncation or retention. Rejects with DiskError. */
-export async function syncSnapshot(disk: Disk, dir: string, at: Offset): Promise<boolean> {
-  const path = `${dir}/${segmentFileName(at, 'snapshot')}`;
-  if (!disk.exists(path)) return false;
-  const file = disk.open(path);
-  try {
-    await file.fdatasync();
-    return true;
-  } finally {
-    file.close();
-  }
-}
-
 /**
  * The producer snapshot files in a partition directory. They are not fsynced, because their CRC detects incomplete
  * writes. The exception is the one at the local start of a tiered log (`LogFlusher.snapshotNeeded`).

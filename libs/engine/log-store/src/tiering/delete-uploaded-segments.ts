@@ -1,7 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import { invariant, type Offset, type TimestampMs } from '@milena/model';
 import { DiskError } from '@milena/platform';
-import { syncSnapshot } from '../checkpoints/producer-snapshots';
 import { CorruptBatch } from '../disk-reads/read-verified';
 import { ScanInterrupted } from '../integrity/segment-reader';
 import type { LogState } from '../log-state';
@@ -66,40 +65,33 @@ function countUpToCorrupt({ segments, snapshots, logEndOffset }: LogState, uploa
 
 /**
  * Makes the leader epochs and the producer snapshot at `at` durable, because the batches from which they could be rebuilt
- * are about to be deleted. Neither a full disk nor corrupt batches may prevent the deletion, which is the cure for both.
- * Returns the offset below which the deletion may go ahead.
+ * are about to be deleted. Returns the offset below which the deletion may go ahead. A full disk or a corrupt batch only
+ * lowers that offset, because the deletion is the cure for both.
  */
 async function persistStateAt(log: LogState, at: Offset, isOpen: () => boolean): Promise<Offset | undefined> {
   try {
     await producersAt(log, at, isOpen);
     log.flusher.snapshotNeeded(at);
     await log.flusher.flush();
+    return at;
   } catch (error) {
-    // The remote log can restore the epochs, but without the snapshot the replica would accept duplicates after a crash.
-    if (isDiskFull(error)) return log.producers.size === 0 ? at : lastDurableSnapshot(log, at, isOpen);
-    if (![CorruptBatch, MalformedInput, ScanInterrupted].some((kind) => error instanceof kind)) throw error;
+    if (error instanceof ScanInterrupted) return undefined;
+    const isDiskFull = error instanceof DiskError && error.isOutOfSpace;
+    if (!(isDiskFull || error instanceof CorruptBatch || error instanceof MalformedInput)) throw error;
+    // The remote log can restore the epochs, but without a snapshot the replica would accept duplicates after a crash.
+    return log.producers.size === 0 ? at : lastDurableSnapshot(log, at, isOpen);
   }
-  return at;
 }
 
-/** Returns the last segment base up to `upTo` whose producer snapshot was written before the disk filled, and fsyncs that. */
+/** Returns the last segment base up to `upTo` that already has a valid producer snapshot, and fsyncs that snapshot. */
 async function lastDurableSnapshot(log: LogState, upTo: Offset, isOpen: () => boolean): Promise<Offset | undefined> {
-  const { segments, snapshots, queue, options } = log;
+  const { segments, snapshots, queue, flusher } = log;
+  const written = new Set(snapshots.offsets());
   for (const { baseOffset } of segments.all.slice(1).reverse()) {
-    if (baseOffset > upTo || !isOpen() || !snapshots.offsets().includes(baseOffset)) continue;
-    try {
-      await queue.withoutBlocking(() => snapshots.loadNewest(baseOffset, baseOffset));
-      if (await syncSnapshot(options.disk, options.dir, baseOffset)) return baseOffset;
-    } catch (error) {
-      if (isDiskFull(error)) continue;
-      // A failed fsync must not be repeated.
-      if (error instanceof DiskError) log.flusher.fail(error);
-      throw error;
-    }
+    if (baseOffset > upTo || !isOpen() || !written.has(baseOffset)) continue;
+    // This deletes the snapshot if it is corrupt.
+    await queue.withoutBlocking(() => snapshots.loadNewest(baseOffset, baseOffset));
+    if (await flusher.flushSnapshot(baseOffset)) return baseOffset;
   }
   return undefined;
-}
-
-function isDiskFull(error: unknown): boolean {
-  return error instanceof DiskError && error.isOutOfSpace;
 }

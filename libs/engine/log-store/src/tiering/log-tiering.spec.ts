@@ -443,15 +443,29 @@ describe('a tiered log', () => {
     expect(await during(disk, deletion, () => change(log, uploaded))).toBe(0);
   });
 
-  it('deletes uploaded segments that are too corrupt for their producer state, but none if an fsync fails', async () => {
+  it('deletes a segment that is too corrupt for its producer state only together with one that ends in a snapshot', async () => {
     const disk = createMemoryDisk();
     const log = threeSegments(disk);
     removeSnapshots(disk, 10);
     disk.flipBits(`${DIR}/${logName(0)}`, BATCH_BYTES - 1, 1);
-    expect(await deleteBelow(log, 10)).toBe(1);
+    expect(await deleteBelow(log, 10)).toBe(0);
+    expect(await deleteBelow(log, 20)).toBe(2);
+  });
+
+  it.each([
+    ['with free space', Infinity],
+    ['on a full disk', 0],
+  ])('deletes nothing and fails the log if an fsync fails %s', async (_, freeBytes) => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    await log.flush();
+    removeSnapshots(disk, 20);
+    disk.setCapacity(disk.usedBytes() + freeBytes);
     disk.fail({ operation: 'fdatasync', code: 'EIO' });
     await expect(deleteBelow(log, 20)).rejects.toMatchObject({ code: 'EIO' });
-    expect(log.localLogStartOffset).toBe(10);
+    expect(log.localLogStartOffset).toBe(0);
+    expect(disk.exists(`${DIR}/sync-failed`)).toBe(true);
+    await expect(log.flush()).rejects.toMatchObject({ code: 'EIO' });
   });
 
   it('deletes uploaded segments on a full disk', async () => {
