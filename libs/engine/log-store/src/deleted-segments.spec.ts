@@ -118,6 +118,11 @@ describe('the place of a deleted segment', () => {
     expect(await log.offsetForTimestampAsync(NOW)).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });
   });
 
+  it('is no offset gap, in which a follower of a mirror would have to discard its records', async () => {
+    const { log } = await restartWithout(await written(), [logName(2)]);
+    expect(await Promise.all([3, 4].map((each) => log.gapStartBefore(at(each))))).toEqual([3, 4]);
+  });
+
   it('expires with the next segment, and no earlier', async () => {
     const { log } = await restartWithout(await written(), [logName(0)]);
     log.reconfigure({ ...SMALL, retentionMs: 1000 });

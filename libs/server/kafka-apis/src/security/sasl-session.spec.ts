@@ -40,13 +40,13 @@ describe('a connection to a listener with SASL', () => {
   });
 
   it.each([
-    ['alice', 'markAuthenticated'],
+    ['alice', 'markAuthenticated User:alice'],
     ['', 'closeAfterResponse'],
   ])('reports the authentication of "%s" to its listener with %s', async (user, expected) => {
     const { broker, logIn } = fixture();
     const calls: string[] = [];
     broker.reconnect({
-      markAuthenticated: () => void calls.push('markAuthenticated'),
+      markAuthenticated: (principal) => void calls.push(`markAuthenticated ${principal}`),
       closeAfterResponse: () => void calls.push('closeAfterResponse'),
     });
     await logIn(user);

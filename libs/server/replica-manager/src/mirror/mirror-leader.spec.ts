@@ -1,6 +1,8 @@
 import { materializeBytes } from '@milena/bytes';
 import { offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
+import type { ReplicaFetchPartition } from '@milena/replication';
+import { MirroredTails } from '../replication/mirrored-tails';
 import { TOPIC, valuesOf } from '../testing/cluster-fixture';
 import { MirroredTopic, mirrorPartitionRecord, sourceBatch, sourceMarker } from '../testing/mirrored-topic';
 import { replicaOn } from '../testing/transactional-writes';
@@ -279,6 +281,21 @@ describe('the followers of a read-only mirror', () => {
     expect(replicaOn(topic, 2).readableEnd('committed')).toBe(9);
   });
 
+  it('retain the records below the high watermark, because a flipped bit in an offset can look like a gap', async () => {
+    const topic = await MirroredTopic.on([1, 2]);
+    await topic.copy(sourceBatch(0, 1), sourceBatch(1, 1));
+    topic.kill(2);
+    topic.append(sourceBatch(2, 1), sourceBatch(3, 1));
+    await topic.elect(1);
+    const leader = replicaOn(topic, 1);
+    jest.spyOn(leader.log, 'gapStartBefore').mockResolvedValue(offset(1));
+    const tails = new MirroredTails();
+    const position = { fetchOffset: offset(3), lastFetchedEpoch: 1, currentLeaderEpoch: 11 } as ReplicaFetchPartition;
+    expect(tails.divergence(leader, 2, position)).toBe('pending');
+    await topic.time.advance(1);
+    expect(tails.divergence(leader, 2, position)).toEqual({ epoch: 1, endOffset: 2 });
+  });
+
   it('discard all records if the new leader has none', async () => {
     expect((await afterLeaderChange([sourceBatch(0, 3)], [], { first: [] })).batchesOn(1)).toEqual([]);
   });
@@ -301,5 +318,22 @@ describe('the followers of a read-only mirror', () => {
     await topic.settle();
     expect([topic.batchesOn(1), topic.batchesOn(2)]).toEqual(Array(2).fill(['0@1', '3@2']));
     expect(valuesOf(materializeBytes((await topic.fetched(2, 0, { isCommitted: true })).records))).toEqual([]);
+  });
+});
+
+describe('the move of a mirror replica to another log directory', () => {
+  it.each([500, 1_500, 2_500, 3_500, 4_500])('discards a record that is truncated after %d ms', async (delayMs) => {
+    const padding = 1_000;
+    const config = { 'replica.alter.log.dirs.io.max.bytes.per.second': '500' };
+    const topic = await MirroredTopic.on([1], { directories: ['/data', '/b'], config });
+    await topic.copy(sourceBatch(0, 1, { padding }));
+    expect(topic.broker(1).server.context.logDirectories.alterReplicaLogDir(PARTITION, '/b')).toBe('NONE');
+    await topic.time.advance(100);
+    topic.append(sourceBatch(1, 1, { padding }));
+    await topic.time.advance(delayMs);
+    await topic.truncate(1);
+    topic.append(sourceBatch(8, 2));
+    await topic.time.advance(20_000);
+    expect([replicaOn(topic, 1).directory.path, topic.batchesOn(1)]).toEqual(['/b', ['0@1', '8@2']]);
   });
 });

@@ -100,3 +100,21 @@ test('the copy of a mirror starts over if its log was truncated and has continue
   while (to.logEndOffset < from.logEndOffset) await copySlice(from, to, 1 << 20);
   expect(contents(to)).toEqual(contents(from));
 });
+
+test('the copy of a mirror starts over if that happens during a read', async () => {
+  const disk = createMemoryDisk();
+  const from = openLog(disk);
+  const to = openLog(createMemoryDisk());
+  from.markMirrored(10);
+  from.appendAsFollower(Buffer.concat([sourceBatch(0, 1), sourceBatch(1, 1)]));
+  await copySlice(from, to, 1 << 20);
+  from.appendAsFollower(sourceBatch(9, 1));
+  const fetch = from.fetch.bind(from);
+  jest.spyOn(from, 'fetch').mockImplementationOnce((wanted) => {
+    from.truncateTo(offset(1));
+    from.appendAsFollower(sourceBatch(8, 2));
+    return fetch(wanted);
+  });
+  while (to.logEndOffset < from.logEndOffset) await copySlice(from, to, 1 << 20);
+  expect(contents(to)).toEqual(contents(from));
+});
