@@ -192,6 +192,18 @@ describe('Fetch', () => {
     expect(response.nodeEndpoints).toEqual([{ nodeId: 2, host: 'host2', port: 9092, rack: 'rack2' }]);
   });
 
+  it('names no leader that the metadata has replaced since the partition was read', async () => {
+    const broker = new FakeBroker();
+    const currentLeader = { leaderId: 1, leaderEpoch: 4 };
+    broker.onFetch = ({ entries }) =>
+      entries.map((entry) => ({ ...fetched(entry), error: 'FENCED_LEADER_EPOCH', currentLeader }));
+    const { responses } = await broker.call(fetch, 16, request([1, 2].map((partition) => ({ ...first, partition }))));
+    expect(responses[0]?.partitions).toMatchObject([
+      { currentLeader: { leaderId: 2, leaderEpoch: 5 } },
+      { currentLeader: null },
+    ]);
+  });
+
   it('does not send zstd to clients from before version 10', async () => {
     const batch = Buffer.alloc(61);
     batch.writeInt32BE(49, 8);

@@ -1,5 +1,5 @@
 import type { MetadataImage } from '@milena/metadata';
-import { NO_NODE, type ErrorName, type TopicPartition } from '@milena/model';
+import { NO_EPOCH, NO_NODE, type ErrorName, type TopicPartition } from '@milena/model';
 import type { CurrentLeader } from '@milena/replica-manager';
 import { clientEndpoint, type ClientEndpoint } from '../cluster/client-endpoints';
 
@@ -27,7 +27,10 @@ export class LeaderHints {
   for(outcome: OutcomeWithLeader): CurrentLeader | null {
     const { error, topicPartition, currentLeader } = outcome;
     if (error !== 'NOT_LEADER_OR_FOLLOWER' && error !== 'FENCED_LEADER_EPOCH') return null;
-    const leader = currentLeader ?? (topicPartition && this.#leaderOf(topicPartition));
+    const newest = topicPartition && this.#leaderOf(topicPartition);
+    // A broker that catches up with the metadata log can apply several leader changes between a result and its response.
+    const isSuperseded = currentLeader === undefined || (newest?.leaderEpoch ?? NO_EPOCH) > currentLeader.leaderEpoch;
+    const leader = isSuperseded ? newest : currentLeader;
     if (leader === undefined || leader.leaderId === NO_NODE) return null;
     const registration = this.image.broker(leader.leaderId);
     const endpoint = registration && !registration.fenced ? clientEndpoint(registration, this.listenerName) : undefined;
