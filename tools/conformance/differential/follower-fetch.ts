@@ -59,11 +59,11 @@ function summaryOf({ Topics, failure, ErrorCode: requestError }: KmsgResponse<'F
 }
 
 /**
- * The one intended difference (differences-from-kafka.md): a follower sends a consumer without a rack to the leader, as
- * Kafka's followers do up to Fetch v10. No leader names a follower to such a consumer, so its metadata is stale.
+ * The one intended difference (differences-from-kafka.md): a follower sends a consumer without a rack and a leader epoch
+ * to the leader, as Kafka's followers do up to Fetch v10. No leader names a follower to it, so its metadata is stale.
  */
 const referenceNameOf = (name: string) =>
-  name.includes('ReplicaID') ? name : name.replace(/^follower, v1[1-9], rack ''/, "follower, v10, rack ''");
+  /ReplicaID|epoch/.test(name) ? name : name.replace(/^follower, v1[1-9], rack ''/, "follower, v10, rack ''");
 
 /** Brings brokers 1 (the leader) and 2 into the state that `fetches` describes, and returns the topic id. */
 async function prepare(leader: RecordingKafkaClient, follower: RecordingKafkaClient, pauseThird: () => void) {

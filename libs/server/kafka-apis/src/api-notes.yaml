@@ -14,7 +14,7 @@ served:
     notes: >-
       Fetch sessions (KIP-227) hold 100,000 partitions in total; a new session evicts only a session that has been idle for two
       minutes. A request with a replica id gets INVALID_REQUEST, because followers use gRPC. Only in-sync followers serve
-      consumers, and only those with a rack (KIP-392); any follower serves the debugging replica id. zstd below
+      consumers, and only those with a rack or the current leader epoch (KIP-392); any follower serves the debugging replica id. zstd below
       v10 gets UNSUPPORTED_COMPRESSION_TYPE
   ListOffsets:
     notes: Supports the special timestamps -1 to -6. In a tiered topic, -3 also searches the remote log, which Kafka does not

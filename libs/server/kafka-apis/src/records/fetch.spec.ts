@@ -1,6 +1,6 @@
 import { fetch, type RequestInputOf } from '@milena/kafka-protocol';
 import { errorCode, ZERO_UUID } from '@milena/model';
-import { fetched, EVENTS, FakeBroker, testUuid } from '../testing/fake-broker';
+import { CLIENT, fetched, EVENTS, FakeBroker, testUuid } from '../testing/fake-broker';
 
 type FetchInput = RequestInputOf<typeof fetch>;
 
@@ -48,6 +48,7 @@ describe('Fetch', () => {
         maxBytes: 1_000_000,
         isolation: 'uncommitted',
         isDebugging: false,
+        location: version < 11 ? undefined : { rack: '', listenerName: CLIENT.listenerName },
         entries: [
           {
             topicPartition: { topic: EVENTS.name, partition: 0 },

@@ -121,7 +121,10 @@ async function fullFetch(
         maxBytes,
         isolation,
         entries: readable,
-        location: request.rackId === '' ? undefined : { rack: request.rackId, listenerName: connection.listenerName },
+        location:
+          apiVersion >= FOLLOWER_READS_SINCE
+            ? { rack: request.rackId, listenerName: connection.listenerName }
+            : undefined,
         isDebugging: apiVersion >= FOLLOWER_READS_SINCE && senderIdOf(request) === DEBUGGING_REPLICA_ID,
         onResumed: span?.resumed,
       },

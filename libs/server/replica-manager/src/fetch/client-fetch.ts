@@ -1,8 +1,9 @@
 import type { MetadataImage } from '@milena/metadata';
+import { NO_EPOCH } from '@milena/model';
 import type { Clock } from '@milena/platform';
 import type { BrokerTraffic } from '../traffic/broker-traffic';
 import { DiskFetch } from './disk-fetch';
-import type { FetchOutcome, FetchRequest } from './fetch-request';
+import type { ConsumerLocation, FetchEntry, FetchOutcome, FetchRequest } from './fetch-request';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Isolation } from '../replica/isolation';
 import type { Purgatory } from '../purgatory/purgatory';
@@ -119,10 +120,10 @@ function readAll(
     }
     const budget = { bytes: maxBytes - bytes, minOneBatch: bytes === 0, readNowMax };
     const preferred =
-      isRackAware && location !== undefined
+      isRackAware && location !== undefined && location.rack !== ''
         ? preferredReadReplica(image(), lookup.partition, { ...location, fetchOffset: entry.fetchOffset })
         : undefined;
-    const mayReadFollower = isDebugging || (location !== undefined && lookup.partition.isInSyncFollower);
+    const mayReadFollower = isDebugging || (lookup.partition.isInSyncFollower && isServedByFollower(entry, location));
     const read = { entry, disk, isolation, mayReadFollower, preferredReadReplica: preferred };
     const outcome = readForClient(lookup.partition, read, budget);
     // A failed download does not end the wait either, or the client would retry in a tight loop.
@@ -137,4 +138,13 @@ function readAll(
     return outcome;
   });
   return { outcomes, partitions, bytes, missed, isDecided: isDecided || disk.hasMore };
+}
+
+/**
+ * Whether an in-sync follower serves a consumer. Without a rack and a leader epoch, the consumer probably has stale
+ * metadata, and an error sends it to the leader. A consumer with the current epoch would learn nothing from an error, and
+ * librdkafka would repeat its fetch for good (https://github.com/confluentinc/librdkafka/pull/5593).
+ */
+function isServedByFollower({ currentLeaderEpoch }: FetchEntry, location: ConsumerLocation | undefined): boolean {
+  return location !== undefined && (location.rack !== '' || currentLeaderEpoch !== NO_EPOCH);
 }

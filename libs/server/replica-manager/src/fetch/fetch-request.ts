@@ -17,7 +17,7 @@ export interface FetchEntry {
   readonly maxBytes: number;
 }
 
-/** Where a consumer is: its `client.rack`, which is not empty, and the listener to which it is connected. */
+/** Where a consumer is: its `client.rack`, which may be empty, and the listener to which it is connected. */
 export interface ConsumerLocation {
   readonly rack: string;
   readonly listenerName: string;
@@ -32,7 +32,7 @@ export interface FetchRequest {
   readonly maxBytes: number;
   readonly isolation: Isolation;
   readonly entries: readonly FetchEntry[];
-  /** Set if the consumer has a rack. Such a consumer may read from an in-sync follower (KIP-392). */
+  /** Set if the consumer's Fetch version allows it to read from a follower (KIP-392). */
   readonly location?: ConsumerLocation | undefined;
   /** Whether the sender has the debugging replica id, as Kafka's replica verification tool does. Any follower serves it. */
   readonly isDebugging?: boolean;

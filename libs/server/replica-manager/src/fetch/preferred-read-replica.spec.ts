@@ -60,7 +60,14 @@ describe('a follower', () => {
     expect(beyond.flatMap(values)).toEqual([]);
   });
 
-  test('rejects a consumer without a rack, and one with another leader epoch', async () => {
+  test('serves a consumer without a rack that knows the current leader epoch', async () => {
+    const brokers = await setUp({});
+    // Without a selector, the follower learns the high watermark when its fetch times out.
+    await brokers.time.advance(500);
+    expect(values(brokers.fetch(2, 0, { currentLeaderEpoch: 0 }))).toEqual(['a', 'b']);
+  });
+
+  test('rejects a consumer without a rack and a leader epoch, and one with another leader epoch', async () => {
     const brokers = await setUp();
     expect(brokers.fetch(2, 0).outcome?.error).toBe('NOT_LEADER_OR_FOLLOWER');
     expect(brokers.fetch(2, 0, { rack: 'b', currentLeaderEpoch: 1 }).outcome?.error).toBe('UNKNOWN_LEADER_EPOCH');

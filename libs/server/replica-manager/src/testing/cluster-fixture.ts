@@ -439,7 +439,7 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
         minBytes,
         maxBytes: 1 << 20,
         isolation: isCommitted ? 'committed' : 'uncommitted',
-        location: rack === '' ? undefined : { rack, listenerName: 'PLAINTEXT' },
+        location: { rack, listenerName: 'PLAINTEXT' },
         entries: [{ topicPartition: PARTITION, ...entry }],
         onResumed: undefined,
       },
