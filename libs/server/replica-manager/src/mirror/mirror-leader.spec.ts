@@ -1,7 +1,8 @@
 import { materializeBytes } from '@milena/bytes';
-import { offset } from '@milena/model';
+import { offset, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import type { ReplicaFetchPartition } from '@milena/replication';
+import type { Partition } from '../partition/partition';
 import { MirroredTails } from '../replication/mirrored-tails';
 import { TOPIC, valuesOf } from '../testing/cluster-fixture';
 import { MirroredTopic, mirrorPartitionRecord, sourceBatch, sourceMarker } from '../testing/mirrored-topic';
@@ -287,8 +288,10 @@ describe('the followers of a read-only mirror', () => {
     topic.kill(2);
     topic.append(sourceBatch(2, 1), sourceBatch(3, 1));
     await topic.elect(1);
-    const leader = replicaOn(topic, 1);
-    jest.spyOn(leader.log, 'gapStartBefore').mockResolvedValue(offset(1));
+    const { leaderState, settings, highWatermark, log } = replicaOn(topic, 1);
+    const { firstLocalEpoch, logEndOffset } = log;
+    const logWithGap = { firstLocalEpoch, logEndOffset, gapStartBefore: async (_: Offset) => offset(1) };
+    const leader = { leaderState, settings, highWatermark, log: logWithGap } as Partition;
     const tails = new MirroredTails();
     const position = { fetchOffset: offset(3), lastFetchedEpoch: 1, currentLeaderEpoch: 11 } as ReplicaFetchPartition;
     expect(tails.divergence(leader, 2, position)).toBe('pending');

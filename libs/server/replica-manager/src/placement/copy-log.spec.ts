@@ -101,7 +101,7 @@ test('the copy of a mirror starts over if its log was truncated and has continue
   expect(contents(to)).toEqual(contents(from));
 });
 
-test('the copy of a mirror starts over if that happens during a read', async () => {
+test.each([0, 1])('the copy of a mirror starts over if that happens after %i of its reads', async (reads) => {
   const disk = createMemoryDisk();
   const from = openLog(disk);
   const to = openLog(createMemoryDisk());
@@ -109,12 +109,18 @@ test('the copy of a mirror starts over if that happens during a read', async () 
   from.appendAsFollower(Buffer.concat([sourceBatch(0, 1), sourceBatch(1, 1)]));
   await copySlice(from, to, 1 << 20);
   from.appendAsFollower(sourceBatch(9, 1));
-  const fetch = from.fetch.bind(from);
-  jest.spyOn(from, 'fetch').mockImplementationOnce((wanted) => {
-    from.truncateTo(offset(1));
-    from.appendAsFollower(sourceBatch(8, 2));
-    return fetch(wanted);
-  });
+  disk.stall();
+  const copying = copySlice(from, to, 1 << 20);
+  for (let read = 0; read < reads; read++) {
+    await createVirtualTime().advance(1);
+    disk.unstall();
+    disk.stall();
+  }
+  await createVirtualTime().advance(1);
+  from.truncateTo(offset(1));
+  from.appendAsFollower(sourceBatch(8, 2));
+  disk.unstall();
+  await copying;
   while (to.logEndOffset < from.logEndOffset) await copySlice(from, to, 1 << 20);
   expect(contents(to)).toEqual(contents(from));
 });
