@@ -115,8 +115,7 @@ export function fullStages(first: number): Stage[] {
         sim('--regressions'),
         sim('--planted'),
         sim('--crash-points 1'),
-        // Each seed of each profile runs four times, so the default of 100 seeds takes about three CPU hours.
-        sim(`--determinism --seeds 25 --from ${first}`),
+        sim(`--determinism --from ${first}`),
       ],
     },
     { name: 'simulation-metadata', steps: profiles({ quorum: 2_000, controller: 1_000, zookeeper: 1_000 }) },
