@@ -101,7 +101,7 @@ test('the copy of a mirror starts over if its log was truncated and has continue
   expect(contents(to)).toEqual(contents(from));
 });
 
-test.each([0, 1])('the copy of a mirror starts over if that happens after %i of its reads', async (reads) => {
+test.each([0, 1, 2])('the copy of a mirror starts over if that happens after %i of its reads', async (reads) => {
   const disk = createMemoryDisk();
   const from = openLog(disk);
   const to = openLog(createMemoryDisk());
@@ -121,6 +121,8 @@ test.each([0, 1])('the copy of a mirror starts over if that happens after %i of 
   from.appendAsFollower(sourceBatch(8, 2));
   disk.unstall();
   await copying;
-  while (to.logEndOffset < from.logEndOffset) await copySlice(from, to, 1 << 20);
+  // A move copies another slice after every truncation, also if its copy is the longer log.
+  do await copySlice(from, to, 1 << 20);
+  while (to.logEndOffset < from.logEndOffset);
   expect(contents(to)).toEqual(contents(from));
 });
