@@ -7,6 +7,8 @@ import { withFiles } from '../with-methods';
 import type { World } from '../world';
 
 const DOWN_MS_MAX = 2000;
+/** A writer thread reports a failed write after its latency, by when the disk may have space again. */
+const REPORT_DELAY_MS_MAX = 10;
 const METADATA_DIRECTORY = '/data/__cluster_metadata-0';
 const VOLUME_OPERATIONS = ['pwrite', 'truncate', 'fdatasync', 'fsyncDirectory', 'rename', 'removeFile'] as const;
 
@@ -166,7 +168,8 @@ export class DiskErrorInjector {
     // A full disk is fatal only for the metadata log, which voters and observers need in full, and for log recovery
     // that must rebuild an index.
     const isMetadata = error instanceof DiskError && error.isOutOfSpace && error.path.startsWith(METADATA_DIRECTORY);
-    return this.#isFull && (isMetadata || error instanceof NoSpaceForRecovery) ? 'no space' : undefined;
+    const wasFull = this.world.time.nowMs() - this.lastFullMs <= REPORT_DELAY_MS_MAX;
+    return wasFull && (isMetadata || error instanceof NoSpaceForRecovery) ? 'no space' : undefined;
   }
 
   /** Clears the faults of a process that has exited. */
