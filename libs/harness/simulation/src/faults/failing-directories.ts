@@ -54,7 +54,9 @@ export class FailingDirectories {
     for (const { hasOfflineDirectory, machine } of this.brokers) {
       if (!hasOfflineDirectory) continue;
       this.world.mark('a broker went on without one of its log directories');
-      machine.crash(machine.hasFailedWrite && !machine.hasFailedSync ? 'keep' : 'lose-unsynced');
+      // A failed write, or no space for log recovery, hits topics that do not sync too. A reboot would be a second power cut.
+      const couldNotWrite = machine.hasFailedWrite || machine.diskLastFullMs > -Infinity;
+      machine.crash(couldNotWrite && !machine.hasFailedSync ? 'keep' : 'lose-unsynced');
       machine.start();
     }
     this.world.time.timers.after(OFFLINE_CHECK_MS, () => this.#rebootOffline());
