@@ -81,7 +81,6 @@ export class BrokerFencing {
   heartbeat(broker: BrokerRegistration, heartbeat: FencingHeartbeat): boolean {
     const gapMs = this.#fast?.heartbeat(broker, heartbeat, this.controller.nowMs()) ?? 0;
     if (!broker.fenced) this.#heartbeatGapMsMax = Math.max(this.#heartbeatGapMsMax, gapMs);
-    this.#lostAtMs.delete(broker.id);
     return this.hasConsented(broker);
   }
 

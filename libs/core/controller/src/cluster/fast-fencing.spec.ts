@@ -191,12 +191,20 @@ describe('a lost connection', () => {
     expect(run(8_000, 1)).toEqual([]);
   });
 
-  it('is forgotten when the broker reconnects or sends a heartbeat', () => {
+  it('is forgotten when the broker reconnects or sends two heartbeats', () => {
     const { fencing, run, heartbeat, loseConnection } = setUp(5);
     for (const id of [1, 2]) loseConnection(id);
     fencing.connectionRestored(1);
     heartbeat(2);
+    heartbeat(2);
     expect(run(1_900, 1, 2)).toEqual([]);
+  });
+
+  it('is not forgotten because of a heartbeat that was in flight when the broker was killed', () => {
+    const { run, heartbeat, loseConnection } = setUp();
+    loseConnection(1);
+    heartbeat(1);
+    expect(run(200, 1)).toEqual([1]);
   });
 
   it('to most brokers is taken for a fault of the controller', () => {

@@ -60,6 +60,8 @@ interface HeartbeatHistory {
   minInsyncReplicas: number;
   /** When the broker's connection was lost, if there has been no sign of life since. */
   lostMs: number | undefined;
+  /** The first heartbeat after a reset is no sign of life, because the broker may have sent it before it was killed. */
+  mayHeartbeatPrecedeReset: boolean;
   fencedMs: number;
   /** The gaps between heartbeats that may extend the timeout, longest first, and when each ended. */
   longGaps: readonly { readonly gapMs: number; readonly endMs: number }[];
@@ -98,7 +100,8 @@ export class FastFencing {
     const previousMs = this.#historyOf(broker)?.heartbeatMs;
     const history = this.#historyOf(broker) ?? this.#beginHistory(broker);
     history.heartbeatMs = this.#runningAt(nowMs);
-    history.lostMs = undefined;
+    if (!history.mayHeartbeatPrecedeReset) history.lostMs = undefined;
+    history.mayHeartbeatPrecedeReset = false;
     const gapMs = previousMs === undefined ? undefined : history.heartbeatMs - previousMs;
     if (gapMs !== undefined && gapMs * GAP_MULTIPLE > this.options.timeoutMs) {
       const longer = this.#recentGaps(history).filter((earlier) => earlier.gapMs > gapMs);
@@ -130,10 +133,12 @@ export class FastFencing {
     return (this.#historyOf(broker)?.consentEndMs ?? -Infinity) > this.#tickedAtMs;
   }
 
-  /** Shortens the timeout of a broker whose connection was reset, until its next heartbeat or `connectionRestored`. */
+  /** Shortens the timeout of a broker whose connection was reset, until `connectionRestored` or its second heartbeat. */
   connectionLost(broker: Registration, nowMs: number): void {
     const history = this.#historyOf(broker);
-    if (history !== undefined) history.lostMs ??= this.#runningAt(nowMs);
+    if (history === undefined) return;
+    history.lostMs ??= this.#runningAt(nowMs);
+    history.mayHeartbeatPrecedeReset = true;
   }
 
   connectionRestored(brokerId: number): void {
@@ -254,6 +259,7 @@ export class FastFencing {
       consentOffsetMin: this.options.startOffset,
       minInsyncReplicas: 1,
       lostMs: undefined,
+      mayHeartbeatPrecedeReset: false,
       fencedMs: -Infinity,
       longGaps: [],
     };
