@@ -12,6 +12,7 @@ const USAGE = `Usage:
   .ci/run [STAGE...]          the gate (45 to 60 minutes on two cores), or some of its stages
   .ci/run full [PART...]      every test, or some parts; records the results in ${RESULTS_FILE}
   .ci/run full --status       print which parts have passed for the product in the checkout; fails unless all have
+      --product HASH          the same for an earlier product, such as the one before a fix
   .ci/run full --remaining    run only what has not passed for that product
   .ci/run full --seed N       use the seeds of an earlier run, which --status has printed
   .ci/run [full] --list       print the commands and conformance cases instead of running them
@@ -49,11 +50,14 @@ function readArguments() {
         status: flag,
         remaining: flag,
         seed: { type: 'string' },
+        product: { type: 'string' },
       },
     });
     const isFull = positionals[0] === 'full';
     const ofFullRun = ['status', 'remaining', 'seed'].find((name) => name in values);
     if (!isFull && ofFullRun !== undefined) throw new Error(`--${ofFullRun} is an option of the full run`);
+    // A run would otherwise record its results for a product that it has not tested.
+    if ('product' in values && !values.status) throw new Error('--product is an option of --status');
     if (!/^\d{1,9}$/.test(values.seed ?? '0')) throw new Error(`--seed must have 1 to 9 digits, but is ${values.seed}`);
     const seed = values.seed === undefined ? undefined : Number(values.seed);
     return { ...values, seed, isFull, wanted: positionals.slice(isFull ? 1 : 0) };
@@ -64,10 +68,11 @@ function readArguments() {
 
 /** Returns the exit code. */
 function main() {
-  const { isFull, wanted, seed, ...flags } = readArguments();
+  const { isFull, wanted, seed, product, ...flags } = readArguments();
   if (flags.help) return (console.log(USAGE), 0);
+  const hash = product === undefined ? productHash : () => product;
   const fullRun = isFull
-    ? openFullRun({ file: RESULTS_FILE, productHash, commit: commitId(), seed, defaultSeed: commitNumber() })
+    ? openFullRun({ file: RESULTS_FILE, productHash: hash, commit: commitId(), seed, defaultSeed: commitNumber() })
     : undefined;
   const all = fullRun === undefined ? gateStages() : fullStages(fullRun.seed);
   const names = all.map(({ name }) => name);
