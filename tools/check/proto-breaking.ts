@@ -1,6 +1,6 @@
 // Fails when proto/ is incompatible with the last release, by the `breaking` rules of buf.yaml.
 //   node tools/runtime/exec.mjs tools/check/proto-breaking.ts [DIRECTORY]    checks the buf workspace in DIRECTORY (default: this repository)
-//   node tools/runtime/exec.mjs tools/check/proto-breaking.ts --update    makes the current proto/ the baseline; a step of RELEASING.md
+//   node tools/runtime/exec.mjs tools/check/proto-breaking.ts --update    makes the current proto/ the baseline; a step before a release
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';

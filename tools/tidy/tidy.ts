@@ -249,7 +249,8 @@ function checkVersion() {
   for (const [path, copy] of Object.entries(copies))
     if (copy !== version) report(path, `has version ${copy}, but package.json has ${version}`);
   for (const [directory, manifest] of packages)
-    if (manifest.version !== '0.0.0') report(`${directory}/package.json`, 'version must be 0.0.0; see RELEASING.md');
+    if (manifest.version !== '0.0.0')
+      report(`${directory}/package.json`, 'version must be 0.0.0; see docs/internals/preparing-a-release.md');
 }
 
 function checkLinks() {
