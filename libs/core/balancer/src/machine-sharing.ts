@@ -16,7 +16,7 @@ export function machineSharingBan(
   { image, allowsSharedMachines }: MachineSharingContext,
   replicationFactor: number,
 ): string | undefined {
-  const registered = new Set(image.brokers().map(machineOf)).size;
+  const registered = registeredMachineCount(image);
   if (registered >= replicationFactor) {
     return `replicas must not share a machine while ${registered} machines are registered`;
   }
@@ -24,18 +24,28 @@ export function machineSharingBan(
   return 'replicas must not share a machine unless the controllers have replica.placement.shared.machine.enable=true';
 }
 
+function registeredMachineCount(image: MetadataImage): number {
+  return new Set(image.brokers().map(machineOf)).size;
+}
+
 /** The number of machines that these brokers run on. A broker that is not registered counts as a machine of its own. */
 function machineCount(image: MetadataImage, brokerIds: readonly number[]): number {
   return new Set(brokerIds.map(machineLookup(image))).size;
 }
 
-/** Why a move must not happen, because more of its replicas would share a machine than before; undefined if it may. */
+/**
+ * Why a move must not happen; undefined if it may. Either more replicas would share a machine than before, or the move
+ * raises the replication factor above the number of machines, so that no balance could separate the replicas again.
+ */
 export function sharedMachineObstacle(
   context: MachineSharingContext,
   { from, to }: { readonly from: readonly number[]; readonly to: readonly number[] },
 ): string | undefined {
   const machines = machineCount(context.image, to);
-  if (to.length - machines <= from.length - machineCount(context.image, from)) return undefined;
+  const sharesMore = to.length - machines > from.length - machineCount(context.image, from);
+  const outgrowsMachines =
+    to.length > Math.max(from.length, machines) && to.length > registeredMachineCount(context.image);
+  if (!sharesMore && !outgrowsMachines) return undefined;
   const ban = machineSharingBan(context, to.length);
   return ban && `${to.length} replicas would be on ${machines} machine(s), and ${ban}`;
 }

@@ -168,6 +168,13 @@ it('a cluster on one machine can decommission a broker, and raises the replicati
   });
 });
 
+it('a partition that doubles a replica gets no more replicas than there are machines, unless the config allows it', () => {
+  const cluster = clusterOf([11, 12, 21, 31], [[11, 12, 21]]);
+  expect(resize(cluster, 4)).toMatchObject({ error: { code: 'INVALID_REPLICATION_FACTOR' } });
+  expect(resize({ ...cluster, allowsSharedMachines: true }, 4).ok).toBe(true);
+  expect(resize(clusterOf([11, 12, 21, 31, 41], [[11, 12, 21]]), 4).ok).toBe(true);
+});
+
 describe('disk use', () => {
   /** Two partitions of this many GiB on each broker. */
   function withSizes(sizes: Record<number, number>): TestCluster {
