@@ -217,6 +217,22 @@ describe('a log continues after another process has deleted', () => {
     },
   );
 
+  it('a cached snapshot that local retention needs, and retains the segments until it has written it again', async () => {
+    const { time, disk, queue, log } = await started((each) => valueOf(each.appendAsLeader(idempotent(2, 0), 0)));
+    valueOf(log.appendAsLeader(idempotent(2, 2), 0));
+    log.roll();
+    log['log'].startMarker.set(at(0));
+    await time.resolve(log.flush());
+    const snapshots = () => disk.list(DIR).filter((name) => name.endsWith('.snapshot'));
+    const written = snapshots();
+    for (const name of written) disk.removeFile(`${DIR}/${name}`);
+    const limits = { retentionMs: undefined, retentionBytes: 0 };
+    const retention = { limits, now: NOW, uploadedEnd: () => at(4), confirm: pause };
+    const deleteUploaded = () => time.resolve(log.tiering.deleteUploadedSegments(retention));
+    expect([await deleteUploaded(), await deleteUploaded()]).toEqual([0, 1]);
+    expect([snapshots(), queue.failure, log.failure]).toEqual([written.slice(-1), undefined, undefined]);
+  });
+
   it('the .txncrc of a segment that it then repairs', async () => {
     const { log, run } = await transactional('.txncrc');
     const request = { isCompacted: false, highWatermark: log.logEndOffset, pause };

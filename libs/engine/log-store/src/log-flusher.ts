@@ -42,6 +42,11 @@ async function syncSnapshot(disk: Disk, dir: string, at: Offset): Promise<boolea
   try {
     await file.fdatasync();
     return true;
+  } catch (error) {
+    if (!(error instanceof DiskError && error.code === 'ENOENT')) throw error;
+    // Another process has deleted the file. The write queue must forget it too, or it would never be written again.
+    disk.removeFile(path);
+    return false;
   } finally {
     file.close();
   }

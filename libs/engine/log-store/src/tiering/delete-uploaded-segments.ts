@@ -73,7 +73,8 @@ async function persistStateAt(log: LogState, at: Offset, isOpen: () => boolean):
     await producersAt(log, at, isOpen);
     log.flusher.snapshotNeeded(at);
     await log.flusher.flush();
-    return at;
+    // The flush may have found that another process has deleted the snapshot. The next check rebuilds it.
+    return isOpen() && log.snapshots.offsets().includes(at) ? at : undefined;
   } catch (error) {
     if (error instanceof ScanInterrupted) return undefined;
     const isDiskFull = error instanceof DiskError && error.isOutOfSpace;
