@@ -168,7 +168,7 @@ it('a cluster on one machine can decommission a broker, and raises the replicati
   });
 });
 
-it('a partition that doubles a replica gets no more replicas than there are machines, unless the config allows it', () => {
+it('a partition with two replicas on one machine gets no more replicas than there are machines, unless the config allows it', () => {
   const cluster = clusterOf([11, 12, 21, 31], [[11, 12, 21]]);
   expect(resize(cluster, 4)).toMatchObject({ error: { code: 'INVALID_REPLICATION_FACTOR' } });
   expect(resize({ ...cluster, allowsSharedMachines: true }, 4).ok).toBe(true);

@@ -63,7 +63,7 @@ export class ClusterFaults {
     if (promise.name === 'one power cut') this.#losses = new SingleLosses({ world, brokers, image });
     const stops = world.choices.setting('orderly stops', world.random.fork('stops').chance(0.3), [false]);
     if (stops) this.#stops = new ControlledShutdowns(world, brokers);
-    this.#directories = new FailingDirectories(world, brokers);
+    this.#directories = new FailingDirectories(world, brokers, { isSynced });
     const failsWrites = isSynced && world.random.fork('writes that fail').chance(0.5);
     this.#failsWrites = world.choices.setting('failing directories', failsWrites, [false]);
     const { queuedWrites } = world;

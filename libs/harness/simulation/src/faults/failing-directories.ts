@@ -15,7 +15,8 @@ interface DirectoryFailure {
 
 /**
  * Fails a log directory while the broker continues with the others. The machine is then rebooted, because its page
- * cache cannot be trusted. So this suits only topics that sync records before acknowledging them.
+ * cache cannot be trusted. So this suits only topics that sync records before acknowledging them (`isSynced`). With
+ * other topics a directory can be offline too, for lack of space at the start, and the broker is then only restarted.
  */
 export class FailingDirectories {
   readonly #random: SeededRandom;
@@ -24,6 +25,7 @@ export class FailingDirectories {
   constructor(
     private readonly world: World,
     private readonly brokers: readonly BrokerNode[],
+    private readonly options: { readonly isSynced: boolean },
   ) {
     this.#random = world.random.fork('failing directories');
     this.#stream = world.choices.stream('failing directories');
@@ -54,9 +56,8 @@ export class FailingDirectories {
     for (const { hasOfflineDirectory, machine } of this.brokers) {
       if (!hasOfflineDirectory) continue;
       this.world.mark('a broker went on without one of its log directories');
-      // A failed write, or no space for log recovery, hits topics that do not sync too. A reboot would be a second power cut.
-      const couldNotWrite = machine.hasFailedWrite || machine.diskLastFullMs > -Infinity;
-      machine.crash(couldNotWrite && !machine.hasFailedSync ? 'keep' : 'lose-unsynced');
+      const keepsPageCache = !machine.hasFailedSync && (machine.hasFailedWrite || !this.options.isSynced);
+      machine.crash(keepsPageCache ? 'keep' : 'lose-unsynced');
       machine.start();
     }
     this.world.time.timers.after(OFFLINE_CHECK_MS, () => this.#rebootOffline());
