@@ -1,3 +1,4 @@
+import { DiskError } from '../disk';
 import type { TreeNode } from './file-tree';
 
 /** The least that one miss loads. A search in an index also needs the bytes before it, so a block starts at a multiple. */
@@ -19,6 +20,8 @@ interface LoadedBlock {
   readonly position: number;
   end: number;
   bytes: Buffer;
+  /** Set if another process has deleted the file. The work gets it from its read, as it would without a write queue. */
+  missing?: DiskError;
 }
 
 /** The state of one call of `ifCached` or `withoutBlocking`. */
@@ -78,6 +81,7 @@ export class UncachedReads {
     const covers = (block: Omit<LoadedBlock, 'bytes'>): boolean =>
       block.node === file.node && block.position <= position && position + target.length <= block.end;
     const block = attempt.blocks.findLast(covers);
+    if (block?.missing !== undefined) throw block.missing;
     if (block !== undefined) return block.bytes.subarray(position - block.position).copy(target);
     // Work that needs more than its blocks can hold would otherwise load them in turn for ever.
     if (attempt.hasChanged || attempt.dropped.filter(covers).length > 1) return file.readBlocking(target, position);
@@ -120,9 +124,14 @@ export class UncachedReads {
       for (const oldest of blocks.splice(0, 1))
         dropped.push({ node: oldest.node, position: oldest.position, end: oldest.end });
     }
-    const block = { node, position, end, bytes: Buffer.allocUnsafe(end - position) };
+    const block: LoadedBlock = { node, position, end, bytes: Buffer.allocUnsafe(end - position) };
     blocks.push(block);
     this.#loaded.add(attempt);
-    block.bytes = block.bytes.subarray(0, await file.read(block.bytes, position));
+    try {
+      block.bytes = block.bytes.subarray(0, await file.read(block.bytes, position));
+    } catch (error) {
+      if (!(error instanceof DiskError && error.code === 'ENOENT')) throw error;
+      block.missing = error;
+    }
   }
 }
