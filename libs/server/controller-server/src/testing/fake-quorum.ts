@@ -18,6 +18,8 @@ import {
   type ReplicaIdentity,
 } from '@milena/raft-driver';
 
+type ReplicaState = ReturnType<MetadataLog['describe']>['voters'][number];
+
 interface Batch {
   readonly baseOffset: Offset;
   readonly lastOffset: Offset;
@@ -47,6 +49,8 @@ export class FakeQuorum {
   kraftVersion = 1;
   /** The voters that `describe` reports. */
   voterIds: readonly number[] = [];
+  /** The observers that `describe` reports, with the wall time of their last Fetch in milliseconds, by id. */
+  readonly lastFetchMs = new Map<number, number>();
   /** The error with which a kraft.version upgrade fails, if any. */
   kraftRejection: Failure | undefined;
   nextOffset = 0;
@@ -198,7 +202,11 @@ export class FakeMetadataLog implements MetadataLog {
 
   describe(): ReturnType<MetadataLog['describe']> {
     const { leaderId, epoch } = this.quorum.leader;
-    const voters = this.quorum.voterIds.map((id) => ({ id }) as ReturnType<MetadataLog['describe']>['voters'][number]);
-    return { leaderId, leaderEpoch: epoch, highWatermark: ZERO_OFFSET, voters, observers: [] };
+    const voters = this.quorum.voterIds.map((id) => ({ id }) as ReplicaState);
+    const observers = Array.from(
+      this.quorum.lastFetchMs,
+      ([id, ms]) => ({ id, lastFetchTimestamp: timestampMs(ms) }) as ReplicaState,
+    );
+    return { leaderId, leaderEpoch: epoch, highWatermark: ZERO_OFFSET, voters, observers };
   }
 }
