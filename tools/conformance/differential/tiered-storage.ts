@@ -4,10 +4,12 @@ import { fileURLToPath } from 'node:url';
 import { startApacheKafka } from '../harness/apache-kafka.ts';
 import type { Note } from '../harness/case-context.ts';
 import { dumpLog } from '../harness/clients/kafka-tools.ts';
+import type { Cluster } from '../harness/cluster.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { ReadAfterWriteBroker } from '../harness/differential/kafka-protocol/read-after-write-broker.ts';
 import { sendRequests as disableTiering } from '../harness/differential/tiered-storage/areas/disabling.ts';
 import { comparison } from '../harness/differential/tiered-storage/comparison.ts';
+import { offsetsOfRetries } from '../harness/differential/tiered-storage/retry-after-restart.ts';
 import {
   alter,
   appendSegment,
@@ -81,6 +83,27 @@ async function checkTieringAgain(address: string) {
   }
 }
 
+/** Both brokers recognize the retry of a remote batch by a producer snapshot, and neither restores a lost one. */
+async function checkRetries(kafka: Awaited<ReturnType<typeof startKafka>>, milena: Cluster) {
+  const node = kafka.nodes[0]!;
+  const offsets = {
+    kafka: await offsetsOfRetries({
+      address: node.address,
+      logDirectory: node.data,
+      kill: () => node.kill(),
+      start: () => node.start().then(() => node.isReady()),
+    }),
+    milena: await offsetsOfRetries({
+      address: milena.bootstrap,
+      logDirectory: join(milena.data, 'node-1', 'data'),
+      kill: () => milena.kill9('broker', 1),
+      start: () => (milena.restart('broker', 1), milena.seesBrokers(1, 60_000)),
+    }),
+  };
+  const isExpected = Object.values(offsets).every((each) => each.withSnapshots === 0 && each.withoutSnapshots === 7);
+  expect(isExpected, `the retries got the offsets ${JSON.stringify(offsets)}`);
+}
+
 export async function run(note: Note) {
   const store = startDirectoryStore();
   const kafkaStore = startDirectoryStore();
@@ -95,6 +118,7 @@ export async function run(note: Note) {
     expect(complaints.length === 0, complaints.join('\n'));
     await checkTieringAgain(milena.value.bootstrap);
     await checkDumpLog(store, kafkaStore.directory);
+    await checkRetries(kafka.value, milena.value);
     note(`${requests} requests in ${comparison.areas.length} areas, ${found.length} known differences`);
   } finally {
     await Promise.all([kafka, milena].map((start) => (start.status === 'fulfilled' ? start.value.stop() : undefined)));
