@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 
 const SECONDS_PER_DAY = 86_400;
 /** Stands in for the last release until there is one (docs/internals/preparing-a-release.md). */
-const BASELINE_COMMIT = '55f9a417';
+const BASELINE_COMMIT = '32f2c1cb';
 
 const git = (...args: string[]) => execFileSync('git', args, { encoding: 'utf8', maxBuffer: 64 << 20 }).trim();
 /** For commands that look for a commit: the output is empty when there is none. */
