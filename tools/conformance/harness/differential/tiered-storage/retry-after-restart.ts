@@ -45,15 +45,18 @@ export async function offsetsOfRetries(broker: RestartableBroker) {
     await producerIds(client);
     const { ProducerID } = await client.request('InitProducerID', 4, newProducer);
     const batch = recordBatch(['once'], { producerId: ProducerID, producerEpoch: 0, baseSequence: 0 });
-    const intact = await topicWithRemoteBatch(client, 'with-snapshots', batch);
-    const damaged = await topicWithRemoteBatch(client, 'without-snapshots', batch);
+    const withSnapshots = await topicWithRemoteBatch(client, 'with-snapshots', batch);
+    const withoutSnapshots = await topicWithRemoteBatch(client, 'without-snapshots', batch);
     client.close();
     await broker.kill();
-    const directory = join(broker.logDirectory, `${damaged}-0`);
+    const directory = join(broker.logDirectory, `${withoutSnapshots}-0`);
     for (const name of readdirSync(directory)) if (name.endsWith('.snapshot')) rmSync(join(directory, name));
     await broker.start();
     client = new ReadAfterWriteBroker(broker.address, run);
-    return { withSnapshots: await retry(client, intact, batch), withoutSnapshots: await retry(client, damaged, batch) };
+    return {
+      withSnapshots: await retry(client, withSnapshots, batch),
+      withoutSnapshots: await retry(client, withoutSnapshots, batch),
+    };
   } finally {
     client.close();
   }
