@@ -256,6 +256,57 @@ describe('shrink', () => {
   });
 });
 
+describe('a stalled follower', () => {
+  const twoMachines = (id: number) => (id === 3 ? 'b' : 'a');
+
+  test.each<[string, Partial<LeaderOptions>, number[] | undefined]>([
+    ['leaves the ISR at once if two copies remain', {}, [1, 2]],
+    ['stays if acks=all would rely on one copy', { isr: [1, 3] }, undefined],
+    ['stays if acks=all would rely on one machine', { machineOf: twoMachines }, undefined],
+    ['leaves if min.insync.replicas rejects writes to the only copy', { isr: [1, 3], minInsyncReplicas: 2 }, [1]],
+    ['outside the ISR causes no proposal', { isr: [1, 2] }, undefined],
+  ])('%s', (_name, options, newIsr) => {
+    const state = leader(options);
+    state.follower(3)?.stalled();
+    expect(state.proposeShrinkOfStalled()?.newIsr.map(({ brokerId }) => brokerId)).toEqual(newIsr);
+    expect(state.isResignationPending).toBe(false);
+  });
+});
+
+describe('resignation', () => {
+  test.each<[string, number[], number[], number[] | undefined]>([
+    ['is proposed if all followers have the records', [100, 100], [], [1, 2, 3]],
+    ['is not proposed while a follower that could be elected lacks a record', [100, 99], [], undefined],
+    ['is not proposed while a follower has not fetched', [100], [], undefined],
+    ['removes a stalled follower from the ISR, and does not wait for it', [100, 99], [3], [1, 2]],
+    ['is not proposed if all followers are stalled', [100, 100], [2, 3], undefined],
+  ])('%s', (_name, fetchOffsets, stalled, newIsr) => {
+    const { state, fetch } = fixture();
+    for (const [index, fetchOffset] of fetchOffsets.entries()) fetch(index + 2, fetchOffset);
+    for (const id of stalled) state.follower(id)?.stalled();
+    expect(state.proposeResignation(offset(100))?.newIsr.map(({ brokerId }) => brokerId)).toEqual(newIsr);
+  });
+
+  test('is pending until the controller has certainly rejected it', () => {
+    const { state, fetch } = fixture({ isr: [1, 2] });
+    fetch(2, 100);
+    const proposal = state.proposeResignation(offset(100))!;
+    state.proposalFailed(proposal, 'REQUEST_TIMED_OUT');
+    expect(state.isResignationPending).toBe(true);
+    state.proposalFailed(proposal, 'INELIGIBLE_REPLICA');
+    expect(state.isResignationPending).toBe(false);
+  });
+});
+
+test.each([
+  ['an older partition epoch', { leaderEpoch: 5, partitionEpoch: 6 }],
+  ['another leader epoch', { leaderEpoch: 4, partitionEpoch: 7 }],
+])('a reassignment in an update of %s is ignored', (_name, epochs) => {
+  const state = leader();
+  const isApplied = state.update({ ...epochs, isr: [1, 2, 3], replicas: [1, 2, 3, 4], addingReplicas: [4] }, 0);
+  expect([isApplied, state.replicas]).toEqual([false, [1, 2, 3]]);
+});
+
 test('a reassignment within the epoch drops removed replicas and tracks added ones', () => {
   const { state, fetch } = fixture({ replicas: [1, 2] });
   state.update({ leaderEpoch: 5, isr: [1], partitionEpoch: 8, replicas: [1, 4], addingReplicas: [] }, 0);

@@ -1,4 +1,4 @@
-import { NO_OFFSET, offset, producerId, timestampMs, type ErrorName } from '@milena/model';
+import { NO_EPOCH, NO_OFFSET, offset, producerId, timestampMs, type ErrorName } from '@milena/model';
 import { encodeBatch, readBatchHeader, type BatchHeader } from '@milena/record-batch';
 import { describeProducer } from './describe-producer';
 import { addSequence, MIRROR_COORDINATOR_EPOCH, ProducerState } from './producer-state';
@@ -88,6 +88,11 @@ describe('producer state', () => {
     expect(produce(state, { sequence: 0, records: 2 })).toEqual(['OUT_OF_ORDER_SEQUENCE_NUMBER']);
   });
 
+  it('recognizes duplicates of batches that have no leader epoch', () => {
+    const sent = [0, 1].map((sequence) => ({ sequence, base: sequence, leaderEpoch: NO_EPOCH }));
+    expect(produce(new ProducerState(), ...sent, ...sent)).toEqual(['append', 'append', 'duplicate', 'duplicate']);
+  });
+
   describe('after a change of leader', () => {
     /** Batches of one record with the sequences `from` to `to`, each at the offset of its sequence. */
     const batches = (from: number, to: number, leaderEpoch: number): Produced[] =>
@@ -106,6 +111,15 @@ describe('producer state', () => {
       const state = new ProducerState();
       for (let epoch = 0; epoch < 10; epoch += 1) produce(state, ...batches(epoch * 7, epoch * 7 + 6, epoch));
       expect(recognized(state, 69)).toEqual([58, 59, 60, 61, 62, 65, 66, 67, 68, 69]);
+    });
+
+    it.each([
+      [2 ** 30 - 1, [0, 1]],
+      [2 ** 30, [1]],
+    ])('with the newest batch %d offsets after the first, recognizes the sequences %j', (base, sequences) => {
+      const state = new ProducerState();
+      produce(state, { sequence: 0 }, { sequence: 1, base, leaderEpoch: 1 });
+      expect(recognized(state, 1)).toEqual(sequences);
     });
 
     it('does not take a new batch for one of the former leader when the sequences have wrapped', () => {

@@ -1,4 +1,5 @@
 import type { MirrorLinkSettings } from '@milena/metadata';
+import { ENCRYPTED_SECRET_PREFIX } from '@milena/mirror';
 import { NO_OFFSET, offset, type Result } from '@milena/model';
 import { CHANGES_PER_PART } from '../partitions/decision-part';
 import { SWEEP_STEP } from '../partitions/partition-sweep';
@@ -89,6 +90,14 @@ describe('the settings of a link', () => {
   const servers = (...pairs: [string, number][]) => ({
     connection: { bootstrapServers: pairs.map(([host, port]) => ({ host, port })), tls: undefined, sasl: undefined },
   });
+  const secrets = (password: string, privateKeyPem: string): Partial<MirrorLinkSettings> => ({
+    connection: {
+      ...servers(['a', 1]).connection,
+      sasl: { mechanism: 'PLAIN', username: 'mirror', password },
+      tls: { caCertificatesPem: '', certificatePem: '', privateKeyPem, verifiesHostname: true },
+    },
+  });
+  const encrypted = `${ENCRYPTED_SECRET_PREFIX}AAAA`;
 
   it.each<[string, Partial<MirrorLinkSettings>, string]>([
     ['the lowest and the highest port', servers(['a', 1], ['b', 65_535]), 'ok'],
@@ -96,6 +105,9 @@ describe('the settings of a link', () => {
     ['no host', servers(['a', 1], ['', 1]), 'INVALID_REQUEST'],
     ['port 0', servers(['a', 0]), 'INVALID_REQUEST'],
     ['port 65536', servers(['a', 65_536]), 'INVALID_REQUEST'],
+    ['encrypted secrets', secrets(encrypted, encrypted), 'ok'],
+    ['a password that is not encrypted', secrets('password', encrypted), 'INVALID_REQUEST'],
+    ['a private key that is not encrypted', secrets('', 'key'), 'INVALID_REQUEST'],
     ['a negative start time', { startTimestampMs: -1 }, 'INVALID_REQUEST'],
     ['more than 1 MiB', servers(['a'.repeat(2 ** 20), 1]), 'INVALID_REQUEST'],
   ])('are checked with %s', (_name, changes, code) => {

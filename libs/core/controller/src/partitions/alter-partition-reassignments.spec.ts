@@ -119,6 +119,20 @@ describe('a request with more changes than fit into one batch', () => {
     expect(throttle()).toBe(rate);
   });
 
+  it.each([
+    ['retains the throttle of a topic with remaining partitions', endingWith([1, 2, 3]), '1024'],
+    [
+      'ends the throttle of a finished topic that gets no replica',
+      [
+        { name: 't', partitions: REORDERED },
+        { name: 'u', partitions: [{ partition: 0, target: [1] }] },
+      ],
+      undefined,
+    ],
+  ])('%s, if the controller fails after the first part', (_name, topics, rate) => {
+    expect(begin(topics).throttle()).toBe(rate);
+  });
+
   it('does not overwrite a throttle that was set between its parts', () => {
     const { finish, setThrottle, throttle } = begin(endingWith([1, 2, 3]));
     setThrottle('2048');

@@ -46,18 +46,21 @@ describe("a topic's reassignment throttle", () => {
     expect(hasThrottle()).toBe(true);
   });
 
-  it('is set again by a later part of a request, if the moves of the earlier parts have ended it', () => {
+  it.each([
+    ['is set again by a later part that adds a replica', [1, 2, 4], true],
+    ['is not set again by a later part that adds no replica', [2, 1, 3], false],
+  ])('that has ended between the parts of a request %s', (_name, target, isThrottled) => {
     const { scenario, hasThrottle } = throttled([ADDING, ...Array.from({ length: CHANGES_PER_PART + 1 }, () => ({}))]);
     scenario.start(4);
     const reordered = Array.from({ length: CHANGES_PER_PART }, (_, at) => ({ partition: at + 1, target: [2, 1, 3] }));
-    const topics = [{ name: 't', partitions: [...reordered, { partition: CHANGES_PER_PART + 1, target: [1, 2, 4] }] }];
+    const topics = [{ name: 't', partitions: [...reordered, { partition: CHANGES_PER_PART + 1, target }] }];
     const request = { ...REQUEST_DEFAULTS, allowReplicationFactorChange: true, topics };
     const first = alterPartitionReassignments(scenario.image, request, scenario);
     scenario.commit(first);
     scenario.proposeIsr('t', 0, [1, 2, 3]);
     expect(hasThrottle()).toBe(false);
     scenario.commit(first.next!(scenario.image));
-    expect(hasThrottle()).toBe(true);
+    expect(hasThrottle()).toBe(isThrottled);
   });
 
   it('stays when the same batch completes the partition with that index of another topic', () => {

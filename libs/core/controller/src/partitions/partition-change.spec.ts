@@ -111,6 +111,16 @@ it('an ELR member that may have lost records leaves the ELR while the leader sta
   expect(settlePartition({ ...PLACE, state }, rulesWith({ minInsyncReplicas: 3 }), 2)?.elr).toEqual([3]);
 });
 
+it('a reassignment completes if a former controller has written only the ISR that completes it', () => {
+  const halfWritten = { addingReplicas: [3], removingReplicas: [2] };
+  expect(settled(halfWritten, {})).toMatchObject({
+    replicas: [1, 3],
+    isr: [1, 3],
+    addingReplicas: [],
+    removingReplicas: [],
+  });
+});
+
 describe('a replica that crashed while it was eligible', () => {
   const underMinIsr = { minInsyncReplicas: 3 };
 
