@@ -1,5 +1,5 @@
 import { producerId, timestampMs, type Offset, type RemoteLogState } from '@milena/model';
-import { silentLogger } from '@milena/platform';
+import { inlineQueue, silentLogger, type DiskQueue } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import { batchesOf, encodeTransactionMarker, type TransactionOutcome } from '@milena/record-batch';
 import { decodeProducerSnapshot } from '../checkpoints/producer-snapshot';
@@ -8,6 +8,7 @@ import { LEADER_EPOCH_FILE } from '../log-flusher';
 import { newPartitionLog } from '../new-partition-log';
 import type { PartitionLog } from '../partition-log';
 import { segmentFileName } from '../segments/segment-files';
+import { compact, TableWriter } from '../testing/keyed-log';
 import {
   at,
   batch,
@@ -203,6 +204,23 @@ describe('the upload source of a log', () => {
     expect(valueOf(await threeSegments().tiering.uploadSource(at(10), at(20)))).toMatchObject({ endOffset: 20 });
   });
 
+  it('ends at a mark in the active segment, with the state there, once the mark is within the bound', async () => {
+    const log = threeSegments();
+    const mark = log.tiering.mark();
+    valueOf(log.appendAsLeader(idempotent(2, 0, 0, 2), 3));
+    expect(valueOf(await log.tiering.uploadSource(at(20), at(23), mark))).toBeUndefined();
+    const source = valueOf(await log.tiering.uploadSource(at(20), at(24), mark))!;
+    expect(source).toMatchObject({ startOffset: 20, endOffset: 24, sizeBytes: 2 * BATCH_BYTES, lastEpoch: 2 });
+    expect([producerIds(source.producerSnapshot), await drain(source)]).toEqual([[1], [20, 22]]);
+  });
+
+  it('ignores a mark whose records are uploaded and deleted', async () => {
+    const log = threeSegments();
+    const mark = log.tiering.mark();
+    await deleteBelow(log, 24);
+    expect(await log.tiering.uploadSource(at(24), at(24), mark)).toEqual({ ok: true, value: undefined });
+  });
+
   it('KAFKA-15388: ends with its last batch, and passes over the gaps and empty segments of compaction', async () => {
     const disk = createMemoryDisk();
     const written = threeSegments(disk);
@@ -245,6 +263,16 @@ describe('the upload source of a log', () => {
     await change(log);
     expect(await drain(source)).toEqual(['OPERATION_NOT_ATTEMPTED']);
   });
+
+  it('returns no batch once an fsync of its log has failed', async () => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    const source = await sourceFrom(log, 10);
+    fill(log, 1, { epoch: 2 });
+    disk.fail({ operation: 'fdatasync', code: 'EIO' });
+    await expect(log.flush()).rejects.toMatchObject({ code: 'EIO' });
+    expect(await drain(source)).toEqual(['OPERATION_NOT_ATTEMPTED']);
+  });
 });
 
 describe('a tiered log', () => {
@@ -273,6 +301,47 @@ describe('a tiered log', () => {
     expect(tiering.backlog(at(14)).closedSegments).toBe(1);
     corruptFile(disk, logName(0), (bytes) => bytes.fill(0xff));
     expect(tiering.backlog(at(4)).closedSegments).toBe(1);
+  });
+
+  it('measures its backlog from the same offset again without reading the disk', () => {
+    const disk = createMemoryDisk();
+    const { tiering } = threeSegments(disk);
+    tiering.backlog(at(15));
+    disk.fail({ operation: 'pread', code: 'EIO' });
+    expect(tiering.backlog(at(15)).bytes).toBe(5 * BATCH_BYTES);
+  });
+
+  it.each([
+    ['truncated', (log: PartitionLog) => log.truncateTo(at(4))],
+    ['compacted', (log: PartitionLog) => compact(log)],
+  ])('retains its measured backlog when a slow read ends in a segment that was %s since', async (_name, change) => {
+    const disk = createMemoryDisk();
+    let endRead = (): void => undefined;
+    const slowRead = new Promise<void>((resolve) => (endRead = resolve));
+    let isCached = true;
+    const queue: DiskQueue = {
+      ...inlineQueue(disk),
+      ifCached: (work) => (isCached ? work() : undefined),
+      withoutBlocking: (work) => (isCached ? work() : slowRead.then(work)),
+    };
+    const log = open(disk, { queue });
+    const table = new TableWriter();
+    for (const key of 'aabcde') await table.append(log, { rows: [[key, 'value']] });
+    log.roll();
+    const measure = async (cache: 'hit' | 'miss') => {
+      isCached = cache === 'hit';
+      const { bytes } = log.tiering.backlog(at(2));
+      await new Promise(setImmediate);
+      isCached = true;
+      return bytes;
+    };
+    expect(await measure('miss')).toBe(0);
+    await change(log);
+    const bytes = await measure('hit');
+    expect(bytes).toBeGreaterThan(0);
+    endRead();
+    await new Promise(setImmediate);
+    expect(await measure('miss')).toBe(bytes);
   });
 
   it('describes the next closed segment, and the age of an active one that has records to upload', () => {
@@ -415,6 +484,13 @@ describe('a tiered log', () => {
     expect([await deleteBelow(log, 10, { confirm }), hasSnapshot(disk, 10)]).toEqual([0, false]);
   });
 
+  it('writes no producer snapshot below records that are deleted while the store is queried', async () => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    const confirm = () => Promise.resolve(log.deleteRecordsBefore(at(20)).ok);
+    expect([await deleteBelow(log, 10, { confirm }), hasSnapshot(disk, 10)]).toEqual([0, false]);
+  });
+
   it('deletes uploaded segments by the time of their last write if their timestamps are in the future', async () => {
     const log = threeSegments(createMemoryDisk({ clock: { wallMs: () => timestampMs(NOW - 9) } }));
     const limits = { retentionMs: 5, retentionBytes: undefined };
@@ -441,6 +517,42 @@ describe('a tiered log', () => {
     const uploaded = { end: 10 };
     const deletion = () => deleteBelow(log, 10, { uploadedEnd: () => at(uploaded.end) });
     expect(await during(disk, deletion, () => change(log, uploaded))).toBe(0);
+  });
+
+  it('deletes no segment if it is truncated while it rebuilds the producer snapshot', async () => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    removeSnapshots(disk, 10);
+    expect(
+      await during(
+        disk,
+        () => deleteBelow(log, 10),
+        () => log.truncateTo(at(22)),
+      ),
+    ).toBe(0);
+  });
+
+  it('deletes a segment only at the next check if another process deletes the producer snapshot at its end', async () => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    expect(
+      await during(
+        disk,
+        () => deleteBelow(log, 10),
+        () => removeSnapshots(disk, 10),
+      ),
+    ).toBe(0);
+    expect([await deleteBelow(log, 10), hasSnapshot(disk, 10)]).toEqual([1, true]);
+  });
+
+  it('deletes only up to the last producer snapshot before a transaction marker that it cannot decode', async () => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    removeSnapshots(disk, 20);
+    const producer = { producerId: producerId(1), producerEpoch: 0, isTransactional: true };
+    const marker = batch(2, { ...producer, baseOffset: at(10), partitionLeaderEpoch: 1, isControl: true });
+    disk.overwrite(`${DIR}/${logName(10)}`, 0, marker);
+    expect(await deleteBelow(log, 20)).toBe(1);
   });
 
   it('deletes a segment that is too corrupt for its producer state only together with one that ends in a snapshot', async () => {
@@ -492,6 +604,41 @@ describe('a tiered log', () => {
     expect([...open(disk).producers()]).toHaveLength(1);
   });
 
+  it('deletes on a full disk without a producer snapshot if it has no producers', async () => {
+    const disk = createMemoryDisk();
+    const log = open(disk);
+    log.tiering.enable(remote(0, -1));
+    fill(log, 1);
+    log.roll();
+    removeSnapshots(disk, 2);
+    disk.setCapacity(disk.usedBytes());
+    expect(await deleteBelow(log, 2)).toBe(1);
+  });
+
+  it.each([
+    ['is closed', []],
+    ['is closed because the disk fails', ['fsyncDirectory', 'open']],
+  ] as const)('deletes no segment on a full disk if it %s during the fsync of a snapshot', async (_name, failing) => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    disk.fail({ operation: 'pwrite', code: 'ENOSPC', onFired: () => disk.stall() });
+    const deletion = deleteBelow(log, 20);
+    await new Promise(setImmediate);
+    void log.abandon();
+    for (const operation of failing) disk.fail({ operation, code: 'EIO' });
+    disk.unstall();
+    expect(await deletion).toBe(0);
+  });
+
+  it('retains the segments before a corrupt one that must stay, because it does not end in a snapshot', async () => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    disk.flipBits(`${DIR}/${logName(10)}`, BATCH_BYTES - 1, 1);
+    valueOf(await log.integrity.scan(at(10), () => Promise.resolve(true)));
+    removeSnapshots(disk, 20);
+    expect(await deleteBelow(log, 20, { limits: { retentionMs: undefined, retentionBytes: undefined } })).toBe(0);
+  });
+
   it('deletes an uploaded segment that is corrupt before its time', async () => {
     const disk = createMemoryDisk();
     const log = threeSegments(disk);
@@ -537,6 +684,15 @@ describe('a restart at the remote end', () => {
     const disk = createMemoryDisk();
     await threeSegments(disk).tiering.restartAt({ ...(await base()), quarantinesSegments });
     expect(disk.list(DIR).filter((name) => name.endsWith('.quarantined'))).toHaveLength(count);
+  });
+
+  it('quarantines segments without reading them, but not an empty one', async () => {
+    const disk = createMemoryDisk();
+    const log = threeSegments(disk);
+    log.roll();
+    disk.fail({ operation: 'pread', code: 'EIO' });
+    await log.tiering.restartAt({ ...(await base()), quarantinesSegments: true });
+    expect(disk.list(DIR).filter((name) => name.endsWith('.quarantined'))).toHaveLength(3);
   });
 
   it('creates the directory of a partition that has none yet', async () => {

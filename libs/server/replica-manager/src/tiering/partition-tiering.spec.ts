@@ -210,6 +210,49 @@ describe('the leader of a tiered partition', () => {
   });
 });
 
+describe('an upload that a recovery point requests', () => {
+  it('has the records up to the request, and needs no roll', async () => {
+    const brokers = await withUpload();
+    const { tiering, log } = replicaOn(brokers, 1);
+    expect(tiering.requestUpload()).toBe(4);
+    await brokers.write('e');
+    await brokers.upload();
+    expect([brokers.remoteLog?.endOffset, log.segmentCount]).toEqual([4, 2]);
+    expect([tiering.pendingMark, tiering.uploadBlocker]).toEqual([undefined, 'active-segment']);
+  });
+
+  it('does not wait for the copy lag', async () => {
+    const brokers = await setUp({ 'remote.copy.lag.ms': '10000', 'remote.copy.lag.bytes': '-1' });
+    const { tiering } = replicaOn(brokers, 1);
+    await brokers.write('a');
+    brokers.roll(1);
+    expect(tiering.uploadBlocker).toBe('copy-lag');
+    tiering.requestUpload();
+    expect(tiering.uploadBlocker).toBeUndefined();
+  });
+
+  it('is dropped in a later leader epoch', async () => {
+    const brokers = await withUpload();
+    const { tiering } = replicaOn(brokers, 1);
+    tiering.requestUpload();
+    await brokers.elect(2, [1, 2]);
+    await brokers.elect(1, [1, 2]);
+    expect(tiering.uploadBlocker).toBe('active-segment');
+  });
+
+  it('is rejected while the producer state is stale', async () => {
+    const brokers = await withUpload();
+    const { tiering, log } = replicaOn(brokers, 1);
+    await brokers.time.resolve(log.integrity.markStateStale(offset(0)));
+    expect([tiering.requestUpload(), tiering.pendingMark]).toEqual([undefined, undefined]);
+  });
+
+  it('is complete at once for a partition without records', async () => {
+    const { tiering } = replicaOn(await setUp(), 1);
+    expect([tiering.requestUpload(), tiering.pendingMark]).toEqual([0, undefined]);
+  });
+});
+
 describe('retention of a tiered partition', () => {
   it('deletes local segments right after their commit, on a follower when the remote end passes its own roll', async () => {
     const brokers = await setUp(NO_LOCAL_RETENTION);
