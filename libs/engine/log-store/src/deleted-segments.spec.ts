@@ -2,6 +2,8 @@ import { producerId } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import { createMemoryDisk, createRecordingLogger, createSeededRandom, type MemoryDisk } from '@milena/platform/testing';
 import { encodeTransactionMarker } from '@milena/record-batch';
+import { ALL_EPOCHS_MIRRORED } from '@milena/replication';
+import { writeFile } from './checkpoints/small-file';
 import type { LogDirectory } from './directory/log-directory';
 import { awaitFetch } from './fetch-records';
 import type { CopySource } from './integrity/fetch-copy';
@@ -103,6 +105,25 @@ describe.each(Object.entries(STOPS))('a segment that is deleted after %s', (_nam
   });
 });
 
+describe('the deletion of the newest segment', () => {
+  it('is durably marked as a loss before the log directory opens after a crash', async () => {
+    const { disk } = await restartWithout(await written(), [logName(6)], STOPS['a crash']);
+    expect(disk.listDurable(DIR)).toContain('missing-records');
+  });
+
+  it('is no loss if a clean shutdown has left the segment empty', async () => {
+    const replica = await written();
+    replica.log.roll();
+    expect(replica.disk.list(DIR)).toContain(logName(8));
+    const { directory, log } = await restartWithout(replica, [logName(8)]);
+    expect([log.logEndOffset, directory.missingRecords(ORDERS), directory.cleanShutdownEpoch]).toEqual([
+      8,
+      undefined,
+      1,
+    ]);
+  });
+});
+
 describe('the place of a deleted segment', () => {
   it('has its leader epochs after a crash, also without the epoch marker', async () => {
     const { log } = await restartWithout(
@@ -111,6 +132,13 @@ describe('the place of a deleted segment', () => {
       STOPS['a crash before any checkpoint'],
     );
     expect([1, 2, 4].map((each) => log.epochAt(at(each)))).toEqual([0, 1, 2]);
+  });
+
+  it('does not restore a checkpointed leader epoch that the batches before it contradict', async () => {
+    const replica = await written();
+    writeFile(replica.disk, `${DIR}/leader-epoch-checkpoint`, Buffer.from('0\n2\n0 0\n7 1\n'));
+    const { log } = await restartWithout(replica, [logName(2), 'epochs-'], STOPS['a crash before any checkpoint']);
+    expect([1, 4, 6].map((each) => log.epochAt(at(each)))).toEqual([0, 2, 3]);
   });
 
   it('is not skipped by a search for a timestamp', async () => {
@@ -124,7 +152,9 @@ describe('the place of a deleted segment', () => {
   });
 
   it('expires with the next segment, and no earlier', async () => {
-    const { log } = await restartWithout(await written(), [logName(0)]);
+    const replica = await written();
+    replica.disk.setModifiedMs(`${DIR}/${logName(6)}`, later(500));
+    const { log } = await restartWithout(replica, [logName(0)]);
     log.reconfigure({ ...SMALL, retentionMs: 1000 });
     expect([1000, 1001].map((ms) => log.deleteOldSegments(later(ms), at(2)))).toEqual([0, 1]);
   });
@@ -134,6 +164,13 @@ describe('the place of a deleted segment', () => {
     victim.log.truncateTo(at(to));
     await new TableWriter().append(victim.log, { rows: [['a', 'b']] }, 4);
     expect([rangesOf(victim), contents(victim.log)]).toEqual([[], ['0..0@0', '1..1@0', '2..2@4']]);
+  });
+
+  it('is removed entirely by a truncation of a mirrored log', async () => {
+    const victim = await restartWithout(await written(), [logName(2)]);
+    victim.log.markMirrored(ALL_EPOCHS_MIRRORED);
+    victim.log.truncateTo(at(3));
+    expect([rangesOf(victim), victim.log.logEndOffset]).toEqual([[], 2]);
   });
 
   it('is not repaired while the disk has no space for the copy', async () => {

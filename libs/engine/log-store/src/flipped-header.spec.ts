@@ -81,20 +81,40 @@ describe('a raised base offset of the last batch', () => {
   });
 });
 
-describe('an epoch that the marker lacks after a power failure', () => {
-  function withoutEpoch1(batches: number): MemoryDisk {
-    const { disk } = written([0, 2, 4].slice(0, 1 + batches), [0, 1, 1]);
+describe('a flipped leader epoch of the last batch', () => {
+  it('is in doubt after a crash, also if the log has no other batch', () => {
+    const { disk } = written([0], [4]);
     disk.crash('keep');
-    disk.rename(`${DIR}/epochs-0@0-1@2.must-not-be.deleted`, `${DIR}/epochs-0@0.must-not-be.deleted`);
+    flip(disk, 0, 0, FIELDS['leader epoch'], 0);
+    expect(reopen(disk)).toMatchObject({ confirmedEndOffset: 0, logEndOffset: 2 });
+  });
+
+  it('is not in doubt if the checkpoint of a clean shutdown agrees with the marker', async () => {
+    const { disk, log } = written([0, 2], [4, 4]);
+    await log.close();
+    flip(disk, 0, 1, FIELDS['leader epoch'], 0);
+    expect(claimed(reopen(disk, { cleanShutdown: true, recoveryPoint: at(4) }), [0, 2])).toEqual([4, 4]);
+  });
+});
+
+describe('an epoch that the marker lacks after a power failure', () => {
+  function withoutEpoch(epoch: number, { batches }: { batches: number }): MemoryDisk {
+    const { disk } = written([0, 2, 4].slice(0, 1 + batches), [0, epoch, epoch]);
+    disk.crash('keep');
+    disk.rename(`${DIR}/epochs-0@0-${epoch}@2.must-not-be.deleted`, `${DIR}/epochs-0@0.must-not-be.deleted`);
     return disk;
   }
 
   it('is confirmed by a second batch', () => {
-    expect(claimed(reopen(withoutEpoch1(2)), [0, 2, 4])).toEqual([0, 1, 1]);
+    expect(claimed(reopen(withoutEpoch(1, { batches: 2 })), [0, 2, 4])).toEqual([0, 1, 1]);
+  });
+
+  it('needs no second batch if one flipped bit cannot explain it', () => {
+    expect(claimed(reopen(withoutEpoch(3, { batches: 1 })), [0, 2])).toEqual([0, 3]);
   });
 
   it('stays the epoch of its only batch, which is in doubt until the log changes', async () => {
-    const disk = withoutEpoch1(1);
+    const disk = withoutEpoch(1, { batches: 1 });
     await reopen(disk).close();
     const log = reopen(disk, { cleanShutdown: true, recoveryPoint: at(4) });
     expect([log.confirmedEndOffset, log.logEndOffset, log.latestEpoch]).toEqual([2, 4, 1]);

@@ -10,6 +10,7 @@ import { at, batch, corruptFile, fill, DIR, idempotent, loseTail, open, SMALL, v
 import type { PartitionLog } from './partition-log';
 
 const BATCH_BYTES = batch(2).length;
+const EPOCH_AT = 15;
 const MAGIC_AT = 16;
 const EPOCHS = `${DIR}/leader-epoch-checkpoint`;
 const STOPPED = { cleanShutdown: true, recoveryPoint: at(60) };
@@ -21,6 +22,10 @@ const snapshotsOf = (disk: MemoryDisk) =>
     .list(DIR)
     .filter((each) => each.endsWith('.snapshot'))
     .map((each) => parseInt(each));
+
+function removeEpochMarker(disk: MemoryDisk): void {
+  for (const each of disk.list(DIR)) if (each.startsWith('epochs-')) disk.removeFile(`${DIR}/${each}`);
+}
 
 function batchAt(offset: number): Buffer {
   const bytes = Buffer.from(batch(2));
@@ -97,6 +102,12 @@ describe('recovery quarantines what it removes', () => {
     corruptFile(disk, name(20), (bytes) => Buffer.concat([bytes, Buffer.alloc(5)]));
     corruptFile(disk, name(40), (bytes) => bytes.subarray(0, batches * BATCH_BYTES));
     expect(reopened(disk)).toMatchObject({ end: 40, isQuarantined, truncatedBytes: 5 + batches * BATCH_BYTES });
+  });
+
+  it('for everything after a segment that looks like a placeholder, in a log without checkpoints', async () => {
+    const disk = await written();
+    writeFile(disk, path(20), Buffer.alloc(60));
+    expect(reopened(disk)).toMatchObject({ end: 20, isQuarantined: true });
   });
 
   it('for everything after a segment that overlaps the previous one', async () => {
@@ -228,6 +239,25 @@ describe('a last batch after a real offset gap that looks like a flipped bit', (
     disk.flipBits(path(0), 2 * BATCH_BYTES + 7, 0x10);
     expect(reopened(disk)).toMatchObject({ end: 8, isQuarantined: true });
   });
+});
+
+it.each([
+  ['no segment is unsynced', []],
+  ['only the next segment is unsynced', [path(10, 'unsynced')]],
+])("a batch between two offset gaps of Kafka's cleaner survives a crash if %s", (_name, markers) => {
+  const disk = createMemoryDisk();
+  disk.makeDirectory(DIR);
+  writeFile(disk, path(0), Buffer.concat([0, 6].map(batchAt)));
+  writeFile(disk, path(10), batchAt(10));
+  for (const marker of markers) writeFile(disk, marker, Buffer.alloc(0));
+  expect(reopened(disk, { isCheckpointed: true })).toMatchObject({ end: 12, truncatedBytes: 0 });
+});
+
+it('with recovery rules, the log ends before a batch whose leader epoch has a flipped bit', async () => {
+  const disk = await written();
+  disk.flipBits(path(40), 9 * BATCH_BYTES + EPOCH_AT, 1);
+  const recoveryRules = { accepts: () => true, beforeCut: () => undefined };
+  expect(reopened(disk, { recoveryRules }).end).toBe(58);
 });
 
 it('a last batch whose base offset has several corrupt bits is truncated after a clean shutdown', async () => {
@@ -391,6 +421,14 @@ describe('leader epochs are rebuilt from the batches', () => {
     expect(epochsOf(open(disk, { recoveryPoint: at(40) }))).toEqual([0, 1, 2, 2]);
   });
 
+  it('in a recovered segment whose only batch contradicts the checkpoint, without the epoch marker', async () => {
+    const disk = await written();
+    loseTail(disk, 40);
+    removeEpochMarker(disk);
+    writeFile(disk, EPOCHS, Buffer.from('0\n3\n0 0\n1 20\n3 40\n'));
+    expect(open(disk, { recoveryPoint: at(40) })).toMatchObject({ logEndOffset: 42, latestEpoch: 2 });
+  });
+
   it('without moving the start of an epoch that began in an earlier segment', async () => {
     const disk = createMemoryDisk();
     const log = open(disk);
@@ -403,12 +441,16 @@ describe('leader epochs are rebuilt from the batches', () => {
     expect([recovered.epochAt(at(0)), recovered.latestEpoch]).toEqual([0, 0]);
   });
 
-  it('when their checkpoint is missing, and only a segment without its index is recovered', async () => {
-    const disk = await written();
-    for (const gone of [EPOCHS, path(20, 'index')]) disk.removeFile(gone);
-    const { log, scannedSegments } = reopened(disk, STOPPED);
-    expect([epochsOf(log), scannedSegments]).toEqual([[0, 1, 2, 2], 1]);
-  });
+  it.each([true, false])(
+    'without their checkpoint, and only a segment without its index is recovered (epoch marker: %s)',
+    async (hasMarker) => {
+      const disk = await written();
+      if (!hasMarker) removeEpochMarker(disk);
+      for (const gone of [EPOCHS, path(20, 'index')]) disk.removeFile(gone);
+      const { log, scannedSegments } = reopened(disk, STOPPED);
+      expect([epochsOf(log), scannedSegments]).toEqual([[0, 1, 2, 2], 1]);
+    },
+  );
 
   it('except for batches without an epoch', () => {
     const disk = createMemoryDisk();
@@ -423,7 +465,7 @@ describe('after a clean shutdown, corruption that the indexes do not reveal is t
     const log = open(disk, {
       config: { ...SMALL, segmentBytes: 1 << 23, segmentIndexBytes: 1 << 12, indexIntervalBytes: 1 << 21 },
     });
-    for (let each = 0; each < 6; each += 1) valueOf(log.appendAsLeader(large(), 0));
+    for (let each = 0; each < 6; each += 1) valueOf(log.appendAsLeader(large(), Math.min(each, 1)));
     await log.close();
     disk.flipBits(path(0), index * large().length + MAGIC_AT, 0x40);
     return disk;
@@ -439,11 +481,17 @@ describe('after a clean shutdown, corruption that the indexes do not reveal is t
     disk.removeFile(EPOCHS);
     expect(reopened(disk, STOPPED)).toMatchObject({ end: 3, isQuarantined: true });
   });
+
+  it('and the leader epoch of a removed batch does not overrule that of a retained one', async () => {
+    const disk = await rotten(3);
+    disk.removeFile(EPOCHS);
+    removeEpochMarker(disk);
+    for (const byte of [EPOCH_AT, 100]) disk.flipBits(path(0), 2 * large().length + byte, 1);
+    expect(open(disk, STOPPED)).toMatchObject({ logEndOffset: 2, latestEpoch: 1 });
+  });
 });
 
 describe('a corrupt closed segment in a log directory with checkpoints', () => {
-  const EPOCH_AT = 15;
-
   /** Starts with a flipped bit in the fifth batch of the segment at 20, and without the `removed` files. */
   async function started(byte: number, removed: readonly string[], options: Partial<PartitionLogOptions> = STOPPED) {
     const disk = await written();
@@ -567,6 +615,17 @@ describe('truncation', () => {
     valueOf(log.appendAsFollower(batch(2, { baseOffset: at(10) })));
     for (const to of [8, 5]) log.truncateTo(at(to));
     expect([log.logEndOffset, log.sizeInBytes]).toEqual([5, BATCH_BYTES]);
+  });
+
+  it("into the offset gap after a segment's last batch succeeds although an earlier batch is corrupt", () => {
+    const disk = createMemoryDisk();
+    const log = open(disk);
+    fill(log, 6);
+    valueOf(log.appendAsFollower(batchAt(20)));
+    log.truncateTo(at(18));
+    disk.flipBits(path(0), BATCH_BYTES + MAGIC_AT, 0x40);
+    log.truncateTo(at(15));
+    expect([log.logEndOffset, log.sizeInBytes]).toEqual([15, 6 * BATCH_BYTES]);
   });
 
   it("fails if the last batch has a corrupt offset, and with the disk's error on an I/O error", async () => {

@@ -1,9 +1,10 @@
 import { producerId, timestampMs } from '@milena/model';
 import { createMemoryDisk } from '@milena/platform/testing';
 import { ALL_EPOCHS_MIRRORED } from '@milena/replication';
-import { at, batch, contents, DIR, idempotent, NOW, open, SMALL, valueOf } from './testing/log-fixture';
+import { at, batch, contents, DIR, idempotent, logName, NOW, open, SMALL, valueOf } from './testing/log-fixture';
 
 const FAR = 2 ** 32;
+const MAGIC_AT = 16;
 
 function mirroredLog(config = SMALL) {
   const disk = createMemoryDisk({ clock: { wallMs: () => NOW } });
@@ -40,6 +41,16 @@ describe('a mirrored log', () => {
     valueOf(log.deleteRecordsBefore(at(15)));
     log.truncateTo(at(to));
     expect(log.logEndOffset).toBe(end);
+  });
+
+  it('is truncated although a segment that the truncation removes is corrupt', () => {
+    const { disk, log } = mirroredLog();
+    valueOf(log.appendAsFollower(batchesAt(0, 10)));
+    log.roll();
+    valueOf(log.appendAsFollower(batchesAt(11)));
+    disk.flipBits(`${DIR}/${logName(11)}`, MAGIC_AT, 0x40);
+    log.truncateTo(at(5));
+    expect([log.logEndOffset, contents(log)]).toEqual([1, ['0..0@0']]);
   });
 
   it.each([20, 21])('is not changed by a truncation to %d if it ends at 20 without a local batch', async (to) => {

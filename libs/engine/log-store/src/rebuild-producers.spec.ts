@@ -2,9 +2,13 @@ import { producerId, timestampMs } from '@milena/model';
 import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
 import { encodeTransactionMarker } from '@milena/record-batch';
 import { DEFAULT_LOG_CONFIG } from './log-config';
+import type { PartitionLog } from './partition-log';
+import { compact, later } from './testing/keyed-log';
 import { at, batch, DIR, idempotent, logName, NOW, open, valueOf } from './testing/log-fixture';
 
 const ID = producerId(1);
+const MAGIC_AT = 16;
+const idsOf = (log: PartitionLog) => [...log.producers()].map((each) => each.producerId);
 const filler = (bytes: number) => batch(1, { records: [{ value: Buffer.alloc(bytes) }] });
 
 /** Returns the producer's state after a clean shutdown: its epoch and the sequences that it may retry. */
@@ -65,6 +69,57 @@ it('the truncation of a marker reopens its transaction, also after every produce
   expect(log.lastStableOffset(at(1))).toBe(0);
   valueOf(log.appendAsLeader(abort(), 1));
   expect(log.abortedTransactions(at(0), at(2))).toMatchObject([{ producerId: ID, firstOffset: 0, lastOffset: 1 }]);
+});
+
+it('a truncation and a restart both replay the batches from the log start offset', async () => {
+  const disk = createMemoryDisk();
+  const log = open(disk);
+  for (const id of [1, 2, 3]) valueOf(log.appendAsLeader(idempotent(1, 0, 0, id), 0));
+  valueOf(log.deleteRecordsBefore(at(1)));
+  log.truncateTo(at(2));
+  expect(idsOf(log)).toEqual([2]);
+  await log.abandon();
+  expect(idsOf(open(disk, { logStartOffset: at(1) }))).toEqual([2]);
+});
+
+describe('the snapshot of a compacted log', () => {
+  const PRODUCER = { producerId: ID, producerEpoch: 0 };
+  const keyed = () => batch(1, { records: [{ key: Buffer.from('key'), value: Buffer.from('value') }] });
+  const transactional = () => batch(1, { ...PRODUCER, baseSequence: 0, isTransactional: true });
+
+  it('is ignored if compaction has since removed the marker of a transaction that is open in it', async () => {
+    const disk = createMemoryDisk();
+    const log = open(disk);
+    for (const each of [transactional(), idempotent(1, 0, 0, 2)]) valueOf(log.appendAsLeader(each, 0));
+    log.roll();
+    const abort = encodeTransactionMarker({ ...PRODUCER, coordinatorEpoch: 0, outcome: 'abort', timestamp: NOW });
+    // Compaction retains the first and the last batch of a segment, so neither is the marker.
+    for (const each of [keyed(), abort]) valueOf(log.appendAsLeader(each, 0));
+    valueOf(log.deleteRecordsBefore(at(2)));
+    log.expireProducers(timestampMs(2 * NOW));
+    for (const ms of [0, 2000]) {
+      valueOf(log.appendAsLeader(keyed(), 0));
+      log.roll();
+      await compact(log, { now: later(ms) });
+    }
+    expect(log.purgeOffset).toBe(4);
+    await log.abandon();
+    expect(open(disk, { recoveryPoint: at(2) }).lastStableOffset(at(6))).toBe(6);
+  });
+
+  it.each([
+    ['it has no open transaction', () => batch(1), 3],
+    ['compaction has not passed it', transactional, 2],
+  ])('restores a producer whose batches are deleted if %s', async (_name, second, firstDirtyOffset) => {
+    const disk = createMemoryDisk();
+    const log = open(disk);
+    for (const each of [idempotent(1, 0, 0, 2), second()]) valueOf(log.appendAsLeader(each, 0));
+    log.roll();
+    valueOf(log.appendAsLeader(batch(1), 0));
+    await log.abandon();
+    const offsets = { logStartOffset: at(1), recoveryPoint: at(2), firstDirtyOffset: at(firstDirtyOffset) };
+    expect(idsOf(open(disk, offsets))).toContain(2);
+  });
 });
 
 describe('with the log start offset inside a batch', () => {
@@ -146,6 +201,21 @@ describe('with a closed segment at offset 2 and no snapshot at its end', () => {
     const disk = await written(false);
     disk.flipBits(SEGMENT, 2 * BATCH_BYTES + 7, mask);
     expect(sequencesOf(disk)).toEqual([0, 1, 3]);
+  });
+
+  it('a corrupt batch is ignored by a truncation to the end of the segment', async () => {
+    const disk = await written(false);
+    const log = open(disk, STOPPED);
+    valueOf(log.appendAsLeader(batch(1), 0));
+    disk.flipBits(SEGMENT, 3 * BATCH_BYTES - 1, 1);
+    log.truncateTo(at(8));
+    expect(log.producer(ID)?.batches.map(({ lastSequence }) => lastSequence)).toEqual([0, 1, 3]);
+  });
+
+  it('an invalid header that ends the replay marks the segment for repair', async () => {
+    const disk = await written(false);
+    disk.flipBits(SEGMENT, 2 * BATCH_BYTES + MAGIC_AT, 0x40);
+    expect(open(disk, STOPPED).integrity.corruptRanges()).toMatchObject([{ from: 2, upTo: 8 }]);
   });
 
   it.each([true, false])('the log loads after a bit flip before the snapshot; with index: %s', async (hasIndex) => {
