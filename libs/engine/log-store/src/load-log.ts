@@ -459,9 +459,9 @@ class LogLoader {
       unindexed.map(({ file }) => file),
     );
     const segments = this.#segments;
-    const purgeOffset = new OffsetMarker(this.options, 'purged', disk.list(dir)).offset;
-    const compactedUpTo = maxOffset(purgeOffset, this.options.firstDirtyOffset ?? ZERO_OFFSET);
-    const rebuild = { producers, snapshots, segments, localStart, unindexed, compactedUpTo };
+    const purgeMarker = new OffsetMarker(this.options, 'purged', disk.list(dir));
+    const log = { purgeMarker, firstDirtyOffset: this.options.firstDirtyOffset ?? ZERO_OFFSET };
+    const rebuild = { producers, snapshots, segments, localStart, unindexed, log };
     const staleState = StaleStateMarker.read(disk, dir);
     // The scrubber repairs these at once. A consumer that waits for a skipped marker would never read and report it.
     for (const segment of runReadSteps(replayProducers(rebuild))) {

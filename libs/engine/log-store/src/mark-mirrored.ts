@@ -15,7 +15,8 @@ export const MIRRORING: PlannedChange<number, ReplayedProducers | undefined> = {
     // A power failure can undo a change of the marker and leave later batches, which recovery has then misjudged.
     if (log.epochs.latestEpoch < Math.min(before ?? 0, firstLocalEpoch)) return undefined;
     const producers = new ProducerState({ firstLocalEpoch });
-    const skipped = yield* replayProducers({ producers, snapshots, segments, localStart: localLogStartOffset(log) });
+    const localStart = localLogStartOffset(log);
+    const skipped = yield* replayProducers({ producers, snapshots, segments, localStart, log });
     producers.mirrored = mirrorMarker;
     return { producers, skipped };
   },

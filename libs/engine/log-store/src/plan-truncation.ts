@@ -67,7 +67,7 @@ function* producersBefore(
   if (size === 0 && !mayHaveDropped && mirrorMarker.firstLocalEpoch === undefined) return undefined;
   const producers = new ProducerState(mirrorMarker);
   const localStart = maxOffset(minOffset(log.logStartOffset, upTo.offset), segments.first.baseOffset);
-  return { producers, skipped: yield* replayProducers({ producers, snapshots, segments, localStart, upTo }) };
+  return { producers, skipped: yield* replayProducers({ producers, snapshots, segments, localStart, log, upTo }) };
 }
 
 /**

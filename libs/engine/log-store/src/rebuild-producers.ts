@@ -2,6 +2,7 @@ import { MalformedInput } from '@milena/bytes';
 import { maxOffset, NO_PRODUCER_ID, type Offset } from '@milena/model';
 import { verifyCrc } from '@milena/record-batch';
 import type { ProducerState } from '@milena/replication';
+import type { LogState } from './log-state';
 import { loggedBatch, updateProducerState } from './logged-batch';
 import type { BatchBoundary } from './segments/batch-boundary';
 import { scanHeaders, STEP_BYTES, type ScannedBatch } from './segments/batch-scan';
@@ -20,8 +21,8 @@ export interface ProducerRebuild {
   readonly localStart: Offset;
   /** Segments whose transaction index must be rebuilt, in ascending order. */
   readonly unindexed?: readonly LogSegment[];
-  /** Compaction may have removed transaction markers below this offset. */
-  readonly compactedUpTo?: Offset;
+  /** Compaction may have removed transaction markers below the purge offset and the first dirty offset of this log. */
+  readonly log: Pick<LogState, 'purgeMarker' | 'firstDirtyOffset'>;
   /** The batch boundary at which the replay ends, because the log is about to be truncated there. Default: the log end. */
   readonly upTo?: BatchBoundary & { readonly segment: LogSegment };
 }
@@ -31,8 +32,9 @@ export interface ProducerRebuild {
  * skipped corrupt batches: the state may be wrong until they are repaired.
  */
 export function* replayProducers(rebuild: ProducerRebuild): ReadSteps<ReadonlySet<LogSegment>> {
-  const { producers, snapshots, segments, localStart, unindexed = [], compactedUpTo = 0, upTo } = rebuild;
+  const { producers, snapshots, segments, localStart, unindexed = [], log, upTo } = rebuild;
   const newest = yield* readStep(() => snapshots.loadNewest(localStart, upTo?.offset ?? unindexed[0]?.baseOffset));
+  const compactedUpTo = maxOffset(log.purgeMarker.offset, log.firstDirtyOffset);
   // A transaction whose marker compaction has removed since the snapshot would stay open for ever.
   const isOutdated = newest.offset < compactedUpTo && newest.entries.some((each) => each.currentTxnFirstOffset >= 0);
   const snapshot = isOutdated ? { offset: localStart, entries: [] } : newest;

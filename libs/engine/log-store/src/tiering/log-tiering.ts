@@ -17,6 +17,7 @@ import type { LogState } from '../log-state';
 import { moveLogStart } from '../segments/delete-segments';
 import type { LogSegment } from '../segments/log-segment';
 import { deleteUploadedSegments, type LocalRetention } from './delete-uploaded-segments';
+import { withoutPurgedTransactions } from './producers-at';
 import { endRestart, restartLog, startAtBase, type LogRestart } from './restart-log';
 import { findUploadSource, markLogEnd, type UploadMark, type UploadSource } from './upload-source';
 
@@ -194,7 +195,7 @@ export class LogTiering {
     await source.queue.withoutBlocking(() => {
       const { logStartOffset, segments, epochs, snapshots, purgeMarker } = source;
       const offset = segments.first.baseOffset;
-      const { entries: producers } = snapshots.loadNewest(offset, offset);
+      const producers = withoutPurgedTransactions(source, offset, snapshots.loadNewest(offset, offset).entries);
       startAtBase(this.log, { logStartOffset, offset, epochs: epochs.entries, producers });
       this.log.purgeMarker.raiseTo(purgeMarker.offset);
     });

@@ -20,9 +20,10 @@ export async function producersAt(log: LogState, at: Offset, isOpen: () => boole
     check();
     return snapshots.loadNewest(segments.first.baseOffset, at);
   });
-  if (snapshot.offset === at) return withoutPurgedTransactions(log, at, snapshot.entries);
+  const entries = withoutPurgedTransactions(log, snapshot.offset, snapshot.entries);
+  if (snapshot.offset === at) return entries;
   const producers = new ProducerState(log.mirrorMarker);
-  producers.restore(snapshot.entries);
+  producers.restore(entries);
   const pause: Pause = () => Promise.resolve(isOpen());
   for (const segment of segments.from(snapshot.offset).filter(({ baseOffset }) => baseOffset < at)) {
     for await (const part of walkSegment(new SegmentReader(log, segment, pause))) {
@@ -42,7 +43,7 @@ export async function producersAt(log: LogState, at: Offset, isOpen: () => boole
 }
 
 /** A topic that was once compacted may have lost the marker of a transaction, which would then stay open for ever. */
-function withoutPurgedTransactions(
+export function withoutPurgedTransactions(
   { purgeMarker }: LogState,
   at: Offset,
   entries: readonly ProducerEntry[],
