@@ -42,11 +42,13 @@ Milena only, with SeaweedFS on the same two cores as the object store. The basel
 
 | measurement | baseline | tiered |
 | --- | --- | --- |
-| produce at 10 MB/s, p99 ms | 15 | 33 |
-| one consumer of remote records, MB/s | 576 | 236 |
-| the same with 50 ms per request to the store, MB/s | 292 | 160 |
+| produce at 10 MB/s, p99 ms | 45 (11 to 265) | 27 (23 to 36) |
+| one librdkafka consumer of remote records, MB/s | 610 | 234 |
+| the same with 50 ms per request to the store, MB/s | 307 | 185 |
 
-The figures are as of commit 7dfb9601. To repeat: \`npm run bench -- tiered-upload\` and \`npm run bench -- tiered-read\`.`;
+The producer's baseline varies too much to show what uploads cost: its two best rounds of eight had about half the p99 of the tiered topic, and three rounds exceeded 100 ms for an unknown reason.
+
+Measured on 2027-01-08 at commit 1bb1715c8. To repeat: \`npm run bench -- tiered-upload\` and \`npm run bench -- tiered-read\`.`;
 
 const reproduction = `## Reproduce the results
 
