@@ -16,6 +16,12 @@ const SMALL_FILES = {
 };
 
 /**
+ * On two slow cores, a broker runs for a tenth of a quiet period and waits for a core for most of the rest, which the
+ * default of 90 % reports as a saturated event loop. An event loop that never rests, as in a busy loop, is still reported.
+ */
+const GATEWAY = { 'admin.health.event.loop.busy.percent.max': 99 };
+
+/**
  * The keys of tiered storage. The cache is so small that old records come from the store again, and recovery points and
  * deleted topics expire within a run.
  */
@@ -41,5 +47,5 @@ export function clusterFile({ nodes, store }: Pick<Cluster, 'nodes' | 'store'>) 
     ...(id !== undefined && { [`${processRole}Id`]: id, config: { [processRole]: { 'log.dirs': logDirectory } } }),
   }));
   const broker = { ...SMALL_FILES, ...(store !== undefined && tieredStorage(store)) };
-  return JSON.stringify({ hosts, config: { broker, controller: SMALL_FILES } }, undefined, 2);
+  return JSON.stringify({ hosts, config: { broker, controller: SMALL_FILES, gateway: GATEWAY } }, undefined, 2);
 }
