@@ -15,6 +15,24 @@ const SHARD_SECONDS = 30 * 60;
 /** A seed of the cluster profile takes about two CPU seconds on a slow machine, so a part takes 40 minutes there. */
 const CLUSTER_SEEDS_PER_PART = 2_500;
 const CLUSTER_PARTS = 4;
+/** How many seeds of the other profiles the full run has, by part. */
+const SEED_COUNTS = {
+  'simulation-metadata': { quorum: 2_000, controller: 1_000, zookeeper: 1_000 },
+  'simulation-operations': {
+    balancing: 500,
+    machines: 200,
+    migration: 500,
+    'bit-rot': 300,
+    fencing: 300,
+    'kafka-client': 300,
+    'schema-registry': 300,
+    'zookeeper-mode': 1_000,
+  },
+  'simulation-tiered-storage': { 'tiered-storage': 1_000, 'tiering-operator': 1_000 },
+  'simulation-backup': { backup: 1_000 },
+  'simulation-mirror': { mirror: 1_000 },
+};
+const ALL_PROFILES = [...Object.values(SEED_COUNTS).flatMap((counts) => Object.keys(counts)), 'cluster'];
 
 const sim = (options: string) => ({ command: `npm run -s sim -- ${options}` });
 const slowSpecs = {
@@ -110,31 +128,16 @@ export function fullStages(first: number): Stage[] {
     quick,
     {
       name: 'simulation-faults',
-      steps: [
-        slowSpecs,
-        sim('--regressions'),
-        sim('--planted'),
-        sim('--crash-points 1'),
-        sim(`--determinism --from ${first}`),
-      ],
+      steps: [slowSpecs, sim('--regressions'), sim('--planted'), sim('--crash-points 1')],
     },
-    { name: 'simulation-metadata', steps: profiles({ quorum: 2_000, controller: 1_000, zookeeper: 1_000 }) },
     {
-      name: 'simulation-operations',
-      steps: profiles({
-        balancing: 500,
-        machines: 200,
-        migration: 500,
-        'bit-rot': 300,
-        fencing: 300,
-        'kafka-client': 300,
-        'schema-registry': 300,
-        'zookeeper-mode': 1_000,
-      }),
+      // A step for each profile lets an interrupted run continue. The first step mixes them, to find state that they share.
+      name: 'simulation-determinism',
+      steps: ['--seeds 3', ...ALL_PROFILES.map((profile) => `--profile ${profile}`)].map((selection) =>
+        sim(`--determinism ${selection} --from ${first}`),
+      ),
     },
-    { name: 'simulation-tiered-storage', steps: profiles({ 'tiered-storage': 1_000, 'tiering-operator': 1_000 }) },
-    { name: 'simulation-backup', steps: profiles({ backup: 1_000 }) },
-    { name: 'simulation-mirror', steps: profiles({ mirror: 1_000 }) },
+    ...Object.entries(SEED_COUNTS).map(([name, seedCounts]) => ({ name, steps: profiles(seedCounts) })),
     ...Array.from({ length: CLUSTER_PARTS }, (_, part) => ({
       name: `simulation-cluster-${part + 1}`,
       steps: [
