@@ -117,7 +117,7 @@ export function gateStages(): Stage[] {
 
 /**
  * The parts of the full run, with `first` as their first seed. Each one runs alone on a clean clone. `endurance` takes two
- * hours, and the others about an hour or less on two cores.
+ * hours, `simulation-determinism` 80 minutes, and the others about an hour or less on two cores.
  */
 export function fullStages(first: number): Stage[] {
   const profiles = (seedCounts: Record<string, number>) =>
