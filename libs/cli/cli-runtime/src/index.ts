@@ -30,11 +30,10 @@ export { type ProgramContext } from './definitions/program-context';
 export { idIn, resourceId, resourceIds } from './definitions/resource-arguments';
 export {
   dataText,
-  printable,
-  printableLines,
   printObject,
   printRows,
   tableText,
   type Column,
   type OutputFormat,
 } from './output/printer';
+export { printable, printableLines } from '@milena/model';

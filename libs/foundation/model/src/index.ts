@@ -66,6 +66,7 @@ export { isSameList } from './is-same-list';
 export { LOG_LEVELS, parseLogLevel, type LogLevel } from './log-level';
 export { parseQuantity, quantitySyntax, quantityText, unitOfKey, withoutUnit } from './quantity';
 export { sizeText } from './size-text';
+export { printable, printableLines, shellWord } from './untrusted-text';
 export { inBatches } from './in-batches';
 export { addToSet } from './add-to-set';
 export { groupBy } from './group-by';

@@ -1,3 +1,5 @@
+import { printable } from '@milena/model';
+
 /** An output format. `json` prints one document; `ndjson` prints one line of JSON per row. */
 export type OutputFormat = 'table' | 'json' | 'yaml' | 'ndjson';
 
@@ -54,14 +56,4 @@ export function tableText<Row>(rows: readonly Row[], columns: readonly Column<Ro
   const widths = columns.map((_, index) => lines.reduce((most, line) => Math.max(most, line[index]?.length ?? 0), 0));
   const padded = (line: readonly string[]) => line.map((cell, index) => cell.padEnd(widths[index] ?? 0));
   return `${lines.map((line) => padded(line).join('  ').trimEnd()).join('\n')}\n`;
-}
-
-/** Like `printable`, for a text that has lines and tabs of its own. */
-export function printableLines(text: string): string {
-  return text.replace(/[^\t\n]+/g, printable);
-}
-
-/** Escapes control characters. Clients choose group ids, paths and other texts, which must not control the terminal. */
-export function printable(text: string): string {
-  return text.replace(/\p{Cc}/gu, (character) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`);
 }

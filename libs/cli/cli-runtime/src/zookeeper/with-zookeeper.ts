@@ -1,10 +1,10 @@
+import { printable } from '@milena/model';
 import { noMeter, noTracer, silentLogger, type PacketConnector } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { callTo, parseConnectString, type ZookeeperError } from '@milena/zookeeper';
 import { openZookeeperSession, type ZookeeperSession } from '@milena/zookeeper-driver';
 import { createPacketConnector } from '@milena/packet-sockets';
 import { CommandFailure } from '../command-failure';
-import { printable } from '../output/printer';
 import { zookeeperProperties } from './zookeeper-properties';
 
 /** Maximum number of requests in flight. Commands read whole trees, for which a broker's default of 10 is too slow. */
