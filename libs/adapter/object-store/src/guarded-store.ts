@@ -11,8 +11,11 @@ import { objectContent } from './object-content';
 import { StoreFailure, type StoreBackend, type StoreCall } from './store-backend';
 
 const OBJECT_BYTES_MAX = 5 * 1024 ** 3;
-/** S3 copies an object of several GiB within one request, during which the client sees no progress. */
-const COPY_TIMEOUT_FACTOR = 10;
+/**
+ * How many timeouts a call gets whose progress the client cannot see: S3 copies an object of several GiB within one
+ * request, and a listing may have any number of empty pages.
+ */
+const LONG_CALL_TIMEOUTS = 10;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 const REASON_LENGTH_MAX = 300;
 
@@ -103,7 +106,7 @@ export class GuardedStore implements ObjectStore {
     signal: AbortSignal,
     work: (call: StoreCall) => Promise<T>,
   ): Promise<StoreResult<T>> {
-    const timeoutMs = Math.min(TIMER_MS_MAX, this.timeoutMs * (operation === 'copy to' ? COPY_TIMEOUT_FACTOR : 1));
+    const timeoutMs = Math.min(TIMER_MS_MAX, this.timeoutMs * (operation === 'copy to' ? LONG_CALL_TIMEOUTS : 1));
     const controller = new AbortController();
     let onAbort = () => {};
     let timer: NodeJS.Timeout | undefined;
@@ -117,7 +120,10 @@ export class GuardedStore implements ObjectStore {
         if (signal.aborted) return onAbort();
         signal.addEventListener('abort', onAbort);
         timer = setTimeout(() => end(new StoreFailure('unavailable', `no progress for ${timeoutMs} ms`)), timeoutMs);
-        work({ signal: controller.signal, reportProgress: () => void timer?.refresh() }).then(resolve, reject);
+        const reportProgress = () => void timer?.refresh();
+        const lastStepMs = performance.now() + LONG_CALL_TIMEOUTS * this.timeoutMs;
+        const reportOpenEndedStep = () => (performance.now() < lastStepMs ? reportProgress() : undefined);
+        work({ signal: controller.signal, reportProgress, reportOpenEndedStep }).then(resolve, reject);
       });
       return { ok: true, value };
     } catch (error) {

@@ -14,8 +14,10 @@ export class StoreFailure extends Error {
 export interface StoreCall {
   /** Aborts when the call has failed for any reason, including the timeout and the caller's signal. */
   readonly signal: AbortSignal;
-  /** Restarts the timeout. */
+  /** Restarts the timeout, after a step of which the call has a limited number. */
   reportProgress(): void;
+  /** Restarts the timeout after a step that the store could repeat for ever, unless the call has lasted ten timeouts. */
+  reportOpenEndedStep(): void;
 }
 
 /** The content of an object. The iteration throws before it would yield more or less than `sizeBytes`. */

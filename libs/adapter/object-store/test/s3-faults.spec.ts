@@ -173,12 +173,48 @@ describe('a call that makes no progress (Aiven 820)', () => {
     expect(await outcomeOf(open(SHORT_TIMEOUT_MS).get('a', 10, signal))).toMatch(TIMED_OUT);
   });
 
-  it('lets a download take longer than the timeout while bytes arrive', async () => {
-    const call = open(1_000).get('a', 100, signal);
+  it.each([
+    ['get', 200, (slow: ObjectStore) => slow.get('a', 1_000_000, signal)],
+    ['get', 500, (slow: ObjectStore) => slow.get('a', 1_000_000, signal)],
+    ['getRange', 200, (slow: ObjectStore) => slow.getRange('a', { position: 0, length: 1_000_000 }, signal)],
+    ['put', 200, (slow: ObjectStore) => slow.put('a', Buffer.alloc(1), { signal })],
+    ['list', 200, (slow: ObjectStore) => slow.list('', undefined, signal)],
+    ['delete', 200, (slow: ObjectStore) => slow.delete(['a'], signal)],
+    ['copyFrom', 200, (slow: ObjectStore) => slow.copyFrom(store, 'a', signal, 'b')],
+  ])('ends a %s whose response with status %i trickles, and closes its connection', async (_name, status, call) => {
+    const closed = nextRequest().then(async ([request, response]) => {
+      request.resume();
+      response.writeHead(status, { 'content-length': 1_000_000 });
+      const trickle = setInterval(() => response.write(' '), 20);
+      await once(response, 'close');
+      clearInterval(trickle);
+    });
+    expect(await outcomeOf(call(open(SHORT_TIMEOUT_MS)))).toMatch(/^unavailable: .*no progress/);
+    if (server.requests.length > 0) await closed;
+  });
+
+  it('ends a listing whose empty pages never end', async () => {
+    const sendPage = (_: IncomingMessage, response: ServerResponse): void => {
+      server.script.push(sendPage);
+      const token = `<NextContinuationToken>${server.requests.length}</NextContinuationToken>`;
+      const page = `<ListBucketResult><IsTruncated>true</IsTruncated>${token}</ListBucketResult>`;
+      setTimeout(() => response.end(page), 20);
+    };
+    server.script.push(sendPage);
+    expect(await outcomeOf(open(SHORT_TIMEOUT_MS).list('', undefined, signal))).toMatch(TIMED_OUT);
+  });
+
+  it('lets a large download take longer than the timeout', async () => {
+    const call = open(1_000).get('a', 25 * PIECE.length, signal);
     const [, response] = await nextRequest();
-    for (let piece = 0; piece < 25; piece += 1) await delay(50, response.write('x'));
+    for (let piece = 0; piece < 25; piece += 1) await delay(50, response.write(PIECE));
     response.end();
-    expect(await call).toEqual({ ok: true, value: Buffer.alloc(25, 'x') });
+    expect(await call).toMatchObject({ ok: true, value: { length: 25 * PIECE.length } });
+  });
+
+  it('lets an upload that its caller throttles take longer than the timeout', async () => {
+    const body = { sizeBytes: 25, next: () => delay(50, Buffer.alloc(1)) };
+    expect(await outcomeOf(open(1_000).put('b', body, { signal }))).toBe('ok');
   });
 
   it('ends a lookup of credentials, and starts another for the next call', async () => {

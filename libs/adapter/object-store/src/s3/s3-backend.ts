@@ -18,6 +18,8 @@ import { parseS3Url, type S3Location } from './s3-location';
 const RANGE_NOT_SATISFIABLE = 416;
 /** The HTTP statuses with which a store that lacks DeleteObjects responds. */
 const NO_SUCH_OPERATION = [405, 501];
+/** The least part of a download that counts as progress. If each byte did, a response that trickles would never end. */
+const PROGRESS_BYTES = 256 * 1024;
 
 /** Reads the body of a response. Throws if the connection ends before the body does, or the body exceeds the limit. */
 async function readBody(
@@ -29,8 +31,8 @@ async function readBody(
   let bytes = Buffer.allocUnsafeSlow(Math.min(ContentLength, bytesMax));
   let sizeBytes = 0;
   body.on('data', (piece: Buffer) => {
-    call.reportProgress();
     const endBytes = sizeBytes + piece.length;
+    if (Math.floor(endBytes / PROGRESS_BYTES) > Math.floor(sizeBytes / PROGRESS_BYTES)) call.reportProgress();
     if (endBytes > bytesMax) return void body.destroy(tooLarge(bytesMax));
     // A chunked response has no length.
     if (endBytes > bytes.length) bytes = Buffer.concat([bytes], Math.min(2 * endBytes, bytesMax));
@@ -116,7 +118,7 @@ export class S3Backend implements StoreBackend {
         if (objects.length > 0 || !hasMore) return { objects, hasMore };
         if ((NextContinuationToken ?? ContinuationToken) === ContinuationToken) throw new Error('the listing is stuck');
         ContinuationToken = NextContinuationToken;
-        call.reportProgress();
+        call.reportOpenEndedStep();
       }
     });
   }

@@ -66,7 +66,7 @@ const STORE_KEYS = {
     default: '30000',
     min: 1,
     unit: 'milliseconds',
-    doc: 'Time in milliseconds after which a request to the object store fails if it makes no progress.',
+    doc: 'Time in milliseconds after which a request to the object store fails if it makes no progress. A download must receive 256 KiB within this time, and an upload must send up to 1 MiB. A copy inside the store gets ten times as long.',
   },
 } as const satisfies KeyTable;
 
