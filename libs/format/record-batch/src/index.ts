@@ -13,7 +13,8 @@ export {
 export { verifyCrc } from './batch-crc';
 export { verifyCrcsAtOnce } from './verify-crcs-at-once';
 export { batchesOf, type BatchView } from './batches-of';
-export { clearSequence, stampBatch, stampTimestamps } from './stamp-batch';
+export { clearProducer } from './clear-producer';
+export { stampBatch, stampTimestamps } from './stamp-batch';
 export { encodeBatch, type NewBatch, type NewRecord, type RecordHeader } from './encode-batch';
 export { CompressedBatch, decodeRecords, type LogRecord, type LogRecordHeader } from './decode-records';
 export { lazyRecords, type LazyRecord } from './lazy-records';

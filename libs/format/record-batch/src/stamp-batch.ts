@@ -23,12 +23,6 @@ export function stampBatch(batch: Buffer, { baseOffset, partitionLeaderEpoch }: 
   batch.writeInt32BE(partitionLeaderEpoch, BATCH_FIELD.partitionLeaderEpoch);
 }
 
-/** Removes the sequence numbers from `batch` (exactly one batch) in place, and recomputes the CRC. */
-export function clearSequence(batch: Buffer): void {
-  batch.writeInt32BE(-1, BATCH_FIELD.baseSequence);
-  batch.writeUInt32BE(computeBatchCrc(batch), BATCH_FIELD.crc);
-}
-
 /**
  * Sets the timestamp type and largest timestamp of `batch` (exactly one batch) in place, and recomputes the CRC if
  * anything changed. Clears the attribute bits that a client must not set. Returns whether the header has changed.

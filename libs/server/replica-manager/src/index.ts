@@ -9,7 +9,7 @@ export type { DescribedReplica, DirectoryState, LogDirectories } from './placeme
 export { Throttler } from './log-dirs/throttler';
 export type { MirrorBlocker, MirrorLeader } from './mirror/mirror-leader';
 export type { MirrorLeaders } from './mirror/mirror-leaders';
-export type { CurrentLeader } from '@milena/replication';
+export { MIRROR_COORDINATOR_EPOCH, type CurrentLeader } from '@milena/replication';
 export type { Isolation } from './replica/isolation';
 export type {
   EpochEndResult,

@@ -1,7 +1,7 @@
 import type { ByteReader } from '@milena/bytes';
 import { decodeProducerSnapshot, encodeProducerSnapshot, type AbortedTransaction } from '@milena/log-store';
-import { ZERO_OFFSET, type Offset } from '@milena/model';
-import type { EpochEntry } from '@milena/replication';
+import { NO_OFFSET, ZERO_OFFSET, type Offset } from '@milena/model';
+import { MIRROR_COORDINATOR_EPOCH, type EpochEntry } from '@milena/replication';
 import type { RemoteResult } from '../remote-result';
 import {
   check,
@@ -137,15 +137,20 @@ export function decodeLinkedSegment(
   });
 }
 
-/** Encodes the untrusted bytes of an index of `source` again for `partition`, without the producers' sequence numbers. */
-export function encodeWithoutSequences(
+/**
+ * Encodes the untrusted bytes of an index of `source` again for `partition`, without the producer state. Only the open
+ * transactions stay, and their markers remove their producers too.
+ */
+export function encodeWithoutProducers(
   { source, partition }: { readonly source: RemotePartition; readonly partition: RemotePartition },
   segment: RemoteSegment,
   bytes: Buffer,
 ): RemoteResult<Buffer> {
   return decodeObject(objectKey(source, segment.name, 'index'), bytes, (reader) => {
     const { index, summary } = readBody(reader, segment.baseOffset);
-    const producers = decodeProducerSnapshot(index.producerSnapshot).map((entry) => ({ ...entry, batches: [] }));
+    const producers = decodeProducerSnapshot(index.producerSnapshot)
+      .filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset !== NO_OFFSET)
+      .map((entry) => ({ ...entry, batches: [], coordinatorEpoch: MIRROR_COORDINATOR_EPOCH }));
     const producerSnapshot = encodeProducerSnapshot(producers);
     return encodeIndex(partition, segment.name, { ...segment, previous: '', ...summary, ...index, producerSnapshot });
   });

@@ -4,7 +4,7 @@ import { copySegment, listObjects, partitionPrefix, segmentKeys, type RemotePart
 import { storeFailure } from '../store-failure';
 import { findPointLog, type PointLogQuery } from './find-point-log';
 import type { FoundRemoteLog } from './find-remote-log';
-import { isRenamed, type RestorePass } from './restore-pass';
+import type { RestorePass } from './restore-pass';
 
 const CONCURRENT_COPIES = 4;
 /** Each attempt copies only what the source has uploaded during the one before, so they get shorter. */
@@ -44,7 +44,7 @@ export async function copyRemoteLog(
 
 /** Copies a remote log of this cluster's store to a topic with another id. The copy still needs its manifest. */
 export async function copyToTopic(
-  { store, signal, request }: RestorePass,
+  { store, signal }: RestorePass,
   { source, partition }: { readonly source: RemotePartition; readonly partition: RemotePartition },
   found: FoundRemoteLog,
 ): Promise<Result<FoundRemoteLog>> {
@@ -52,9 +52,9 @@ export async function copyToTopic(
   const copied = await forEachConcurrently([...segments.entries()], CONCURRENT_COPIES, async ([at, segment]) => {
     // The loss of such a segment has been reported, and accepted.
     if (!segmentKeys(source, [segment]).every((key) => found.objects.has(key))) return success(undefined);
-    // The log continues with the producer state of its last segment.
-    const clearsSequences = isRenamed(request) && at === segments.length - 1;
-    const copy = await copySegment({ store, partition, signal }, source, segment, { clearsSequences });
+    // The log continues with the producer state of its last segment, and a new topic must have none (decision 99).
+    const clearsProducers = at === segments.length - 1;
+    const copy = await copySegment({ store, partition, signal }, source, segment, { clearsProducers });
     if (copy.ok) segments[at] = copy.value;
     return copy.ok ? copy : storeFailure(copy.error);
   });

@@ -3,16 +3,16 @@ import { brokerBackupRpcs, incrementalAlterConfigsRpc, type Plain } from '@milen
 import { failure, NO_NODE, offset, success, type Result, type TimestampMs } from '@milena/model';
 import { forEachConcurrently, pause, TimeSlicer } from '@milena/platform';
 import type { RestoreRecordsRequest, RestoreRecordsResponse } from '@milena/proto/broker/broker_backup';
-import { batchesOf, clearSequence, encodeTransactionMarker, stampBatch } from '@milena/record-batch';
+import { batchesOf, clearProducer, encodeTransactionMarker, stampBatch } from '@milena/record-batch';
 import { RESTORING_KEY, type CompactedBackup } from '@milena/recovery-points';
 import { isObjectLost } from '@milena/remote-log';
-import type { Partition } from '@milena/replica-manager';
+import { MIRROR_COORDINATOR_EPOCH, type Partition } from '@milena/replica-manager';
 import type { BackupContext } from '../backup-context';
 import { readBackupObject } from '../format/backup-object';
 import { backupSegmentKey, parseBackupSegmentKey } from '../format/point-keys';
 import { storeFailure } from '../store-failure';
 import type { PlannedTopic } from './plan-topics';
-import { callLeader, change, isRenamed, type RestorePass } from './restore-pass';
+import { callLeader, change, type RestorePass } from './restore-pass';
 
 const CONCURRENT_PARTITIONS = 8;
 const COMMIT_WAIT_MS = 15_000;
@@ -52,7 +52,7 @@ async function fillPartition(
     partition,
     startOffset,
     ownStore: pass.source === pass.store,
-    clearSequences: isRenamed(pass.request),
+    clearSequences: topic.id !== topic.sourceId,
     expectedOffset: 0,
   };
   const send = (key: string) => callLeader(pass, locate, brokerBackupRpcs.restoreRecords, { ...request, key });
@@ -100,7 +100,7 @@ export async function appendRestoredRecords(
   if (started?.ok === false) return started;
   const slicer = new TimeSlicer(context.platform);
   for (const run of key === '' ? abortMarkers(partition, context.platform.clock.wallMs()) : runs) {
-    if (request.clearSequences) for (const { bytes } of batchesOf(run)) clearSequence(bytes);
+    if (request.clearSequences) for (const batch of batchesOf(run)) clearProducer(batch, MIRROR_COORDINATOR_EPOCH);
     const appended = isCurrent() ? appendMissing(partition, run, leaderEpoch) : NOT_LEADER;
     if (!appended.ok) return appended;
     if (slicer.isDue()) await slicer.pause();

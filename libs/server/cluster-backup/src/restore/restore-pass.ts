@@ -55,11 +55,3 @@ export async function callLeader<Request, Response extends { readonly rejection:
 }
 
 const STOPPING = failure('BROKER_NOT_AVAILABLE', 'The broker that carries out the restore is stopping.');
-
-/**
- * Whether a topic is restored under another name. A producer's sequence numbers start at 0 for that name, so the restored
- * ones must be cleared: the broker would take its first batches for duplicates, and drop them.
- */
-export function isRenamed({ topic, newTopic }: RestorePass['request']): boolean {
-  return newTopic !== '' && newTopic !== topic;
-}
