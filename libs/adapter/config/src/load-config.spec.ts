@@ -1,6 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { rootCertificates } from 'node:tls';
 import { loadConfig, type ConfigSources } from './load-config';
 import { reachableHost, withNodeId } from './node-config';
 
@@ -242,8 +243,10 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
     const store = join(dir, 'store.pem');
     writeFileSync(store, 'no key');
     const tls = `zookeeper.connect=a\nzookeeper.ssl.client.enable=true\n`;
-    const trusting = configOf(`${tls}zookeeper.ssl.truststore.location=${store}\n`);
-    expect(trusting.zookeeper?.tls).toEqual({ trusted: Buffer.from('no key'), checksHost: true });
+    const ca = join(dir, 'ca.pem');
+    writeFileSync(ca, rootCertificates[0]!);
+    const trusting = configOf(`${tls}zookeeper.ssl.truststore.location=${ca}\n`);
+    expect(trusting.zookeeper?.tls).toEqual({ trusted: readFileSync(ca), checksHost: true });
     expect(
       configOf('zookeeper.connect=a\nzookeeper.set.acl=true\nzookeeper.digest.credentials=a:b\n').zookeeper,
     ).toMatchObject({ digest: 'a:b', setsAcl: true });
@@ -251,6 +254,7 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
       ['zookeeper.set.acl=true', /zookeeper.set.acl: requires the node to authenticate .*SASL is not supported/],
       ['zookeeper.ssl.truststore.location=/a/b.jks', /a store of type jks; only PEM is supported/],
       [`zookeeper.ssl.keystore.location=${store}`, /zookeeper.ssl.keystore.location: failed to load the private key/],
+      [`zookeeper.ssl.truststore.location=${store}`, /truststore.location: contains no PEM certificate/],
       ['zookeeper.ssl.truststore.location=/none.pem', /none.pem cannot be read \(ENOENT\)/],
       ['zookeeper.clientCnxnSocket=a.B', /must be org.apache.zookeeper.ClientCnxnSocketNetty/],
     ] as const) {

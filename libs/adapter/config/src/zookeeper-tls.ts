@@ -72,7 +72,10 @@ function storeContent(server: ServerConfig, store: StoreKey, problems: ConfigPro
   const type = server.string(`${store}.type`) ?? /\.(\w+)$/.exec(path)?.[1] ?? 'unknown';
   if (type.toUpperCase() !== 'PEM') return reject(`is a store of type ${type}; only PEM is supported`);
   try {
-    return readFileSync(path);
+    const content = readFileSync(path);
+    return store === 'zookeeper.ssl.keystore' || content.includes('CERTIFICATE-----')
+      ? content
+      : reject('contains no PEM certificate');
   } catch (error) {
     return reject(`${path} cannot be read (${(error as NodeJS.ErrnoException).code ?? String(error)})`);
   }

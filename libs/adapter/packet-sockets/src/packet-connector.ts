@@ -69,7 +69,8 @@ function openSocket({ host, port }: Endpoint, tls: PacketConnectorOptions['tls']
     ...to,
     // Hosted clusters route connections by the server name (SNI).
     ...(isIP(host) === 0 ? { servername: host } : {}),
-    ...(ca === undefined ? {} : { ca }),
+    // As in Java, every certificate in a truststore is trusted, even if it is not a root CA.
+    ...(ca === undefined ? {} : { ca, allowPartialTrustChain: true }),
     ...(own === undefined ? {} : { key: own, cert: own }),
     ...(passphrase === undefined ? {} : { passphrase }),
     ...(checksHost ? {} : { checkServerIdentity: () => undefined }),

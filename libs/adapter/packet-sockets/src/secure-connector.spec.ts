@@ -45,6 +45,12 @@ describe('a connection over TLS', () => {
     expect(await outcome({ trusted: pem, own: pem, checksHost: false }, '127.0.0.2')).toBe('hi');
   });
 
+  it('trusts a certificate that is no root CA, as Java does', async () => {
+    const issued = readFileSync(join(__dirname, '..', 'testdata', 'issued-by-a-ca.pem'));
+    server.setSecureContext({ key: issued, cert: issued, ca: pem });
+    expect(await outcome({ trusted: issued, own: pem, checksHost: false })).toBe('hi');
+  });
+
   it('sends the server name', async () => {
     const named = new Promise((resolve) => server.once('secureConnection', ({ servername }) => resolve(servername)));
     await outcome({ trusted: pem, own: pem, checksHost: true });

@@ -45,7 +45,7 @@ export function createRestSchemaSource(registry: RestRegistry): Result<SchemaSou
   const connection: RequestOptions = {
     headers: { accept: 'application/vnd.schemaregistry.v1+json, application/json' },
     ...(basicUserInfo && { auth: basicUserInfo }),
-    ...(ca && { ca }),
+    ...(ca && { ca, allowPartialTrustChain: true }),
   };
   if (bearerToken) Object.assign(connection.headers ?? {}, { authorization: `Bearer ${bearerToken}` });
   const name = `the schema registry at ${base.host}`;

@@ -34,10 +34,13 @@ const storesOf = (own?: KeyPair) =>
 /**
  * Performs a handshake. Resolves to the client's identity as the server sees it, or to the reason for its rejection.
  */
-async function meet(clientAuth: string, shown?: KeyPair, wallMs = Date.now) {
+const meet = (clientAuth: string, shown?: KeyPair, wallMs = Date.now) =>
+  meetWith({ server: storesOf(node), client: storesOf(shown) }, clientAuth, wallMs);
+
+async function meetWith(stores: Record<'server' | 'client', KeyStores>, clientAuth: string, wallMs = Date.now) {
   const reasons: string[] = [];
   const handshake = createHandshake({
-    stores: storesOf(node),
+    stores: stores.server,
     clientAuth,
     principalOf: String,
     wallMs,
@@ -45,13 +48,34 @@ async function meet(clientAuth: string, shown?: KeyPair, wallMs = Date.now) {
   });
   const server = createServer().listen(0, host);
   await once(server, 'listening');
-  const client = connect({ ...clientOptions(storesOf(shown), host), port: (server.address() as AddressInfo).port });
+  const client = connect({ ...clientOptions(stores.client, host), port: (server.address() as AddressInfo).port });
   client.on('error', () => undefined);
   const peer = await handshake(((await once(server, 'connection')) as [Socket])[0]);
   for (const socket of [client, peer?.socket]) socket?.destroy();
   server.close();
   return peer === undefined ? reasons.join() : { principal: peer.principal, uris: peer.uris };
 }
+
+describe.each(['combined.p12', 'combined.jks'])('a server with %s as its keystore and truststore', (file) => {
+  const storesIn = (keystore: string) =>
+    storesBy({
+      'ssl.keystore.location': join(__dirname, '../testdata', keystore),
+      'ssl.keystore.password': 'store-secret',
+      'ssl.truststore.location': join(__dirname, '../testdata', file),
+      'ssl.truststore.password': 'store-secret',
+      'ssl.endpoint.identification.algorithm': '',
+    });
+
+  it("rejects a client of its own key's issuer", async () => {
+    const stores = { server: storesIn(file), client: storesIn('client-of-server-ca.p12') };
+    expect(await meetWith(stores, 'requested')).toMatch(/the client certificate is not trusted/);
+  });
+
+  it('admits a client with the same file', async () => {
+    const stores = { server: storesIn(file), client: storesIn(file) };
+    expect(await meetWith(stores, 'requested')).toMatchObject({ principal: 'CN=server' });
+  });
+});
 
 describe('a handshake', () => {
   it('reports the subject and the roles of a certificate', async () => {

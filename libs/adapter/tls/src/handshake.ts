@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { createServer, type TLSSocket } from 'node:tls';
+import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { endpointText } from '@milena/model';
 import type { KeyStores } from './key-stores';
 import { peerCertificate, type PeerCertificate } from './peer-certificate';
@@ -48,6 +48,15 @@ export interface HandshakeOptions {
  */
 const plainOf = (secure: TLSSocket): Socket => (secure as unknown as { readonly _parent: Socket })._parent;
 
+/**
+ * Makes a server trust the certificates in its truststore that are no root CAs, as Java does. A server ignores the option
+ * `allowPartialTrustChain`, and only this private field leads to its context. Node before 20.18 lacks the method.
+ */
+function allowPartialTrustChain(server: Server): void {
+  type Context = Partial<Record<'setAllowPartialTrustChain', () => void>>;
+  (server as unknown as { _sharedCreds: { context: Context } })._sharedCreds.context.setAllowPartialTrustChain?.();
+}
+
 const untrustedReason = ({ authorizationError }: TLSSocket): string =>
   `the client certificate is not trusted: ${String(authorizationError)}`;
 
@@ -80,6 +89,7 @@ export function createHandshake(options: HandshakeOptions): Handshake {
     ...clientCertificate,
     ...(protocols && { ALPNProtocols: [...protocols] }),
   });
+  if (clientCertificate.requestCert) allowPartialTrustChain(server);
   const waiting = new WeakMap<Socket, (secure: TLSSocket, outcome: TlsPeer | string | undefined) => void>();
   server.on('secureConnection', (secure) => waiting.get(plainOf(secure))?.(secure, peerOf(secure, options)));
   // An error without a reason means that the client just disconnected, as port probes do.
@@ -88,7 +98,10 @@ export function createHandshake(options: HandshakeOptions): Handshake {
   );
   return (plain) =>
     new Promise((resolve) => {
-      if (loaded !== stores.current()) server.setSecureContext((loaded = stores.current()).options);
+      if (loaded !== stores.current()) {
+        server.setSecureContext((loaded = stores.current()).options);
+        if (clientCertificate.requestCert) allowPartialTrustChain(server);
+      }
       const remoteAddress = endpointText({ host: plain.remoteAddress ?? '', port: plain.remotePort ?? 0 });
       // Half-open connections are for clients that wait for responses. During the handshake, a FIN closes the
       // connection.

@@ -6,7 +6,8 @@ import type { Logger } from '@milena/platform';
 import { earliestExpiryMs } from './earliest-expiry';
 import { isJks, jksKeystore, jksTruststore } from './jks-content';
 import { peerCertificate } from './peer-certificate';
-import { pemContent, pkcs12Content, type StoreContent } from './store-content';
+import { pkcs12Keystore, pkcs12Truststore } from './pkcs12-content';
+import { hasCertificate, pemContent, type StoreContent } from './store-content';
 
 /** Returns the value of one of Kafka's `ssl.*` config keys, for a listener or a client. */
 export type SslKeys = (key: Extract<keyof typeof SERVER_KEYS, `ssl.${string}`>) => string | undefined;
@@ -29,8 +30,8 @@ const STORES = ['ssl.keystore', 'ssl.truststore'] as const;
 
 function binaryContent(keys: SslKeys, store: (typeof STORES)[number], bytes: Buffer): StoreContent {
   const password = keys(`${store}.password`);
-  if (!isJks(bytes)) return pkcs12Content(bytes, password);
-  if (store === 'ssl.truststore') return jksTruststore(bytes, password);
+  if (store === 'ssl.truststore') return (isJks(bytes) ? jksTruststore : pkcs12Truststore)(bytes, password);
+  if (!isJks(bytes)) return pkcs12Keystore(bytes, password);
   return jksKeystore(bytes, { store: password, key: keys('ssl.key.password') });
 }
 
@@ -45,7 +46,7 @@ function readStore(
     const bytes = path ? readFileSync(path) : Buffer.from(inline.join('\n'));
     const isPem = !path || keys(`${store}.type`)?.toUpperCase() === 'PEM';
     const content = isPem ? pemContent(bytes.toString()) : binaryContent(keys, store, bytes);
-    if (content.certificates.length === 0) throw new Error('the store contains no certificate');
+    if (!hasCertificate(content)) throw new Error('the store contains no certificate');
     if (store === 'ssl.keystore' && content.key === undefined) throw new Error('the keystore contains no private key');
     return content;
   } catch (cause) {

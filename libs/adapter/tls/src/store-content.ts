@@ -1,4 +1,4 @@
-import { loadForge } from './load-forge';
+import { X509Certificate } from 'node:crypto';
 
 /** The private key and certificates of a keystore or truststore, as PEM. */
 export interface StoreContent {
@@ -10,9 +10,7 @@ export interface StoreContent {
 export const CONVERT_TO_PKCS12 =
   'convert the file with keytool -importkeystore -srckeystore FILE -destkeystore FILE.p12 -deststoretype pkcs12';
 
-const JCEKS_MAGIC = 'cececece';
-
-const pem = (label: string, base64: string): string =>
+export const pem = (label: string, base64: string): string =>
   `-----BEGIN ${label}-----\n${base64.replace(/\s/g, '').replace(/.{1,64}/g, '$&\n')}-----END ${label}-----\n`;
 
 /** Parses PEM text whose lines may have been joined, as in a properties file. */
@@ -26,23 +24,14 @@ export function pemContent(text: string): StoreContent {
   };
 }
 
-/**
- * Parses a PKCS#12 store; throws if it cannot be read. Node's own parser is unsuitable: it cannot read a store without
- * a key, and it trusts every certificate authority (CA) in a keystore.
- */
-export function pkcs12Content(bytes: Buffer, password = ''): StoreContent {
-  if (bytes.toString('hex', 0, 4) === JCEKS_MAGIC) throw new Error(`JCEKS is not supported; ${CONVERT_TO_PKCS12}`);
-  if (bytes.includes('-----BEGIN ')) throw new Error('the file is in PEM format; set the store type to PEM');
-  const { asn1, pki, pkcs12 } = loadForge();
-  const { safeContents } = pkcs12.pkcs12FromAsn1(asn1.fromDer(bytes.toString('latin1')), password);
-  const blocks = safeContents
-    .flatMap(({ safeBags }) => safeBags)
-    .map((bag) => {
-      if (bag.cert) return pki.certificateToPem(bag.cert);
-      if (bag.key) return pki.privateKeyToPem(bag.key);
-      // node-forge decodes only RSA keys and certificates, and leaves others as ASN.1.
-      const der = Buffer.from(asn1.toDer(bag.asn1).getBytes(), 'latin1');
-      return pem(bag.type === pki.oids['certBag'] ? 'CERTIFICATE' : 'PRIVATE KEY', der.toString('base64'));
-    });
-  return pemContent(blocks.join(''));
+/** Whether a store has a well-formed certificate. Node skips the others without an error. */
+export function hasCertificate({ certificates }: StoreContent): boolean {
+  return certificates.some((certificate) => {
+    try {
+      new X509Certificate(certificate);
+      return true;
+    } catch {
+      return false;
+    }
+  });
 }

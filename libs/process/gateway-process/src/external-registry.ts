@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs';
 import type { ServerConfig } from '@milena/config-schema';
 import { SCHEMA_LOOKUP_TIMEOUT_MS } from '@milena/gateway-server';
 import type { SchemaSource } from '@milena/platform';
 import { createRestSchemaSource } from '@milena/schema-registry-rest';
+import { readCaFile } from '@milena/tls';
 
 /** Returns the registry at `admin.schema.registry.url`, if that is set. Throws if its settings are invalid. */
 export function externalRegistry(server: ServerConfig): SchemaSource | undefined {
@@ -16,9 +16,17 @@ export function externalRegistry(server: ServerConfig): SchemaSource | undefined
     url,
     basicUserInfo: server.string('admin.schema.registry.basic.auth.user.info'),
     bearerToken: server.string('admin.schema.registry.bearer.auth.token'),
-    ca: caFile ? readFileSync(caFile, 'utf8') : undefined,
+    ca: caFile ? readCa(caFile) : undefined,
     timeoutMs: SCHEMA_LOOKUP_TIMEOUT_MS,
   });
   if (!source.ok) throw new Error(`admin.schema.registry.url: ${source.error.message}`);
   return source.value;
+}
+
+function readCa(file: string): string {
+  try {
+    return readCaFile(file);
+  } catch (cause) {
+    throw new Error(`admin.schema.registry.ssl.truststore.location: ${(cause as Error).message}`, { cause });
+  }
 }

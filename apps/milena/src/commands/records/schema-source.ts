@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { CommandFailure } from '@milena/cli-runtime';
 import { registryConnection, type RegistryFlags } from '@milena/cli-runtime/kafka';
 import { failure } from '@milena/model';
@@ -17,15 +16,16 @@ export async function schemaSourceOf(flags: RegistryFlags): Promise<SchemaSource
     return async (locator) => (await import('./gateway-schema-source.js')).gatewaySchemaSource(gateway)(locator);
   }
   const { createRestSchemaSource } = await import('@milena/schema-registry-rest');
-  const ca = registry.caFile ? readCa(registry.caFile) : undefined;
+  const ca = registry.caFile ? await readCa(registry.caFile) : undefined;
   const source = createRestSchemaSource({ ...registry, ca, timeoutMs: LOOKUP_TIMEOUT_MS });
   if (!source.ok) throw new CommandFailure(2, `the URL of the schema registry ${source.error.message}`);
   return source.value;
 }
 
-function readCa(file: string): string {
+async function readCa(file: string): Promise<string> {
+  const { readCaFile } = await import('@milena/tls');
   try {
-    return readFileSync(file, 'utf8');
+    return readCaFile(file);
   } catch (error) {
     throw new CommandFailure(2, `schema.registry.ssl.truststore.location: ${(error as Error).message}`);
   }

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { KeyStores } from './key-stores';
 
 const testdata = (name: string) => resolve(__dirname, '../testdata', name);
-const directory = mkdtempSync(join(tmpdir(), 'milena-jks-'));
+const directory = mkdtempSync(join(tmpdir(), 'milena-stores-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 type Config = Readonly<Record<string, string | undefined>>;
@@ -66,5 +66,39 @@ describe('a JKS truststore', () => {
     const path = join(directory, 'corrupt.jks');
     writeFileSync(path, bytes);
     expect(() => load('truststore', path, { 'ssl.truststore.password': password })).toThrow(/file is corrupt/);
+  });
+});
+
+describe('a PKCS#12 keystore', () => {
+  it.each(['combined.p12', 'two-keys.p12', 'openssl-key.p12'])(
+    '%s presents the chain of its first key, and no other certificate',
+    (file) => expect(load('keystore', file)).toEqual(['CN=server', 'CN=server-ca']),
+  );
+
+  it('is rejected without a key', () => {
+    expect(() => load('keystore', 'openssl-no-key.p12')).toThrow(/no private key/);
+  });
+});
+
+describe('a truststore', () => {
+  // The subjects are the accepted issuers of the PKIX trust manager of Java 17.
+  it.each([
+    ['combined.p12', ['CN=client-ca', 'CN=server']],
+    ['combined.jks', ['CN=client-ca', 'CN=server']],
+    ['two-keys.p12', ['CN=client-ca', 'CN=second', 'CN=server']],
+    ['openssl-key.p12', ['CN=server']],
+    ['ec.p12', ['CN=ec']],
+  ])('%s trusts what Java trusts', (file, subjects) => {
+    expect(load('truststore', file).sort()).toEqual(subjects);
+  });
+
+  it('is rejected if none of its certificates is marked as trusted', () => {
+    expect(() => load('truststore', 'openssl-no-key.p12')).toThrow(/no trusted certificate.*keytool -importcert/);
+  });
+
+  it('is rejected if all its certificates are malformed', () => {
+    const path = join(directory, 'malformed.pem');
+    writeFileSync(path, '-----BEGIN CERTIFICATE-----AAAA-----END CERTIFICATE-----');
+    expect(() => load('truststore', path, { 'ssl.truststore.type': 'PEM' })).toThrow(/no certificate/);
   });
 });
