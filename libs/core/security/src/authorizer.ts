@@ -1,15 +1,15 @@
 import type { ServerConfig } from '@milena/config-schema';
-import { isMetadataOnlyInZookeeper, type MetadataImage } from '@milena/metadata';
+import type { MetadataImage } from '@milena/metadata';
 import { Access } from './access';
-import { AclIndex } from './acl-index';
 import type { Audit } from './audit';
-import { superUsersIn, type AccessRules } from './decide-access';
+import { CurrentRules } from './current-rules';
+import { hostOf, superUsersIn, type AccessRules } from './decide-access';
 import { REGISTRY_PRINCIPAL, registryRules } from './registry-access';
 
 /** Creates the `Access` for each request of a server, from the ACLs in effect at that moment. */
 export class Authorizer {
   readonly #unchecked: Access | undefined;
-  #last: { readonly of: MetadataImage['acls']; readonly rules: AccessRules } | undefined;
+  readonly #rules: CurrentRules;
   #ofRegistry: AccessRules | undefined;
 
   constructor(
@@ -17,6 +17,10 @@ export class Authorizer {
     private readonly audit: Audit,
   ) {
     this.#unchecked = server.string('authorizer.class.name') === '' ? new Access() : undefined;
+    this.#rules = new CurrentRules({
+      superUsers: superUsersIn(server.string('super.users')),
+      allowsWithoutAcl: server.boolean('allow.everyone.if.no.acl.found'),
+    });
   }
 
   /** Returns the `Access` for one request. `remoteAddress` is `host:port`. */
@@ -26,35 +30,15 @@ export class Authorizer {
     api: string,
   ): Access {
     if (this.#unchecked !== undefined) return this.#unchecked;
-    const host = from.remoteAddress.replace(/^\[?(::ffff:(?=.*\.))?|\]?:\d+$/g, '');
     return new Access({
-      rules: from.principal === REGISTRY_PRINCIPAL ? this.#rulesOfRegistry() : this.#rules(image),
-      caller: { principal: from.principal, host },
+      rules: from.principal === REGISTRY_PRINCIPAL ? this.#rulesOfRegistry() : this.#rules.of(image),
+      caller: { principal: from.principal, host: hostOf(from.remoteAddress) },
       api,
       audit: this.audit,
     });
   }
 
-  #rules({ acls, zkMigration }: MetadataImage): AccessRules {
-    // Missing or outdated ACLs would open resources that the ACLs in ZooKeeper protect (compare CVE-2024-27309).
-    if (isMetadataOnlyInZookeeper(zkMigration)) {
-      return { acls: new AclIndex([]), superUsers: this.#superUsers(), allowsWithoutAcl: false };
-    }
-    if (this.#last?.of === acls) return this.#last.rules;
-    const rules = {
-      acls: new AclIndex(acls.values()),
-      superUsers: this.#superUsers(),
-      allowsWithoutAcl: this.server.boolean('allow.everyone.if.no.acl.found'),
-    };
-    this.#last = { of: acls, rules };
-    return rules;
-  }
-
   #rulesOfRegistry(): AccessRules {
     return (this.#ofRegistry ??= registryRules(this.server.string('schema.registry.topic')));
-  }
-
-  #superUsers(): readonly string[] {
-    return superUsersIn(this.server.string('super.users'));
   }
 }

@@ -17,6 +17,11 @@ export interface AccessRules {
 /** The principal and client address of a request. */
 export type Caller = Pick<Acl, 'principal' | 'host'>;
 
+/** The host that ACLs match, of a client's `host:port`. */
+export function hostOf(remoteAddress: string): string {
+  return remoteAddress.replace(/^\[?(::ffff:(?=.*\.))?|\]?:\d+$/g, '');
+}
+
 /** An operation on a resource, to be authorized. */
 export type Action = Pick<Acl, 'operation' | 'resourceType' | 'resourceName'>;
 

@@ -74,6 +74,7 @@ export { negotiatedTimeoutMs, type Session, type SessionTimeouts } from './sessi
 export { ClientZnode } from './tree/client-znode';
 export { isPathVisible, mayRead, type ZnodeViewer } from './tree/znode-viewer';
 export { ClientTree } from './tree/client-tree';
+export { protectedDirectories, RestrictedTree } from './tree/restricted-tree';
 export type { LogChange } from './tree/log-change';
 export { znodeStat, type OnZnodeEvent, type ZnodeTree } from './tree/znode';
 export { isZnodePath } from './tree/znode-path';

@@ -27,6 +27,8 @@ export function shimSettings({ server, nodeId, endpoints, metadataDir, isDiskles
     hiddenListener: server.string('inter.broker.listener.name').toUpperCase(),
     kafkaChroot: server.string('zookeeper.kafka.chroot'),
     superUsers: server.string('super.users'),
+    hasAuthorizer: server.string('authorizer.class.name') !== '',
+    allowsWithoutAcl: server.boolean('allow.everyone.if.no.acl.found'),
     enabledWords: whitelistedWords(server.list('zookeeper.4lw.commands.whitelist')),
     configuration: {
       clientPort: endpoints.zookeeper?.client.port ?? 0,

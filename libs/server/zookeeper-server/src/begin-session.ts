@@ -38,7 +38,8 @@ export async function beginSession(
   const request = known === undefined ? { timeoutMs, password } : { timeoutMs, sessionId: known.id };
   const response = await callController(attachZookeeperSessionRpc, request, waitMs);
   if (response === undefined) return 'no response from the active controller';
-  const { session: attached, zxid } = response;
+  const { session: attached, zxid, hasAuthorizer } = response;
+  parts.authorization.controllerHasAuthorizer = hasAuthorizer;
   if (attached === undefined) return 'expired';
   const isKnown = await waitForZxid(zxid, waitMs - (platform.clock.monotonicMs() - requestedMs));
   if (!isKnown) return 'no response from the active controller';

@@ -1,5 +1,5 @@
 import { ZNODES_FEATURE } from '@milena/controller';
-import type { ZnodeEvent, ZnodesImage } from '@milena/metadata';
+import type { MetadataImage, ZnodeEvent } from '@milena/metadata';
 import { ConditionWaiters, MetadataFollower, type PublishedAt } from '@milena/metadata-follower';
 import { runAtOnce, type Steps } from '@milena/model';
 import type { Platform, TraceContext } from '@milena/platform';
@@ -20,9 +20,9 @@ export interface FollowedTreeOptions {
   /**
    * Called with the events of one batch, in order, after the batch is applied. No read may see the batch before
    * the last step: see `sendingEvents`. `before`
-   * holds the client-created znodes before the batch. `trace` is the span that applies a traced batch.
+   * is the metadata before the batch. `trace` is the span that applies a traced batch.
    */
-  readonly onEvents: (events: readonly ZnodeEvent[], before: ZnodesImage, trace: TraceContext | undefined) => Steps;
+  readonly onEvents: (events: readonly ZnodeEvent[], before: MetadataImage, trace: TraceContext | undefined) => Steps;
 }
 
 /** Keeps the client-visible tree up to date with the metadata log. */
@@ -92,12 +92,13 @@ export class FollowedTree {
 
   *#apply(apply: (onEvent: OnZnodeEvent | undefined) => void, trace?: TraceContext): Steps {
     const events: ZnodeEvent[] = [];
-    const before = this.tree.znodes;
+    const before = this.tree.image;
     const hadConflict = this.tree.mountConflict !== undefined;
     apply(this.options.isWatched() ? (event) => events.push(event) : undefined);
     const { mountConflict } = this.tree;
     if ((mountConflict !== undefined) !== hadConflict) this.options.onMountChange(mountConflict);
-    if (events.length > 0) yield* this.#send(this.options.onEvents(events, before, trace));
+    const isNoticed = events.length > 0 || (this.options.isWatched() && before.acls !== this.tree.image.acls);
+    if (isNoticed) yield* this.#send(this.options.onEvents(events, before, trace));
     this.#waiters.check();
   }
 

@@ -25,6 +25,8 @@ export interface ServingFacts {
   readonly status: ServerStatus;
   readonly tree: ClientTree;
   readonly watches: WatchRegistry<AttachedClient>;
+  /** Whether Kafka's ACLs hide a path from the caller. */
+  readonly hides: (path: string) => boolean;
 }
 
 /** Inputs of the four-letter words. `serving` is undefined while the shim serves no clients. */
@@ -52,8 +54,9 @@ export function fourLetterResponse(word: SupportedWord, { settings, serving }: F
 
 function respondWhileServing(
   word: Exclude<SupportedWord, 'ruok' | 'conf' | 'envi' | 'isro'>,
-  { status, tree, watches }: ServingFacts,
+  serving: ServingFacts,
 ): string {
+  const { status, tree, watches } = serving;
   switch (word) {
     case 'srvr':
       return srvrText(status);
@@ -73,20 +76,24 @@ function respondWhileServing(
     case 'wchs':
       return wchsText(watches);
     case 'wchc':
-      return watchGroupsText(pathsBySession(watches));
+      return watchGroupsText(pathsBySession(serving));
     case 'wchp':
-      return watchGroupsText(sessionsByPath(watches));
+      return watchGroupsText(sessionsByPath(serving));
     default:
       return unreachable(word);
   }
 }
 
-function* pathsBySession(watches: WatchRegistry<AttachedClient>): WatchGroups {
-  for (const [client, paths] of watches.byWatcher()) yield [sessionOf(client), paths];
+function* pathsBySession({ watches, hides }: ServingFacts): WatchGroups {
+  for (const [client, paths] of watches.byWatcher()) yield [sessionOf(client), visible(paths, hides)];
 }
 
-function* sessionsByPath(watches: WatchRegistry<AttachedClient>): WatchGroups {
-  for (const [path, clients] of watches.byPath()) yield [path, Array.from(clients, sessionOf)];
+function* visible(paths: Iterable<string>, hides: ServingFacts['hides']): Iterable<string> {
+  for (const path of paths) if (!hides(path)) yield path;
+}
+
+function* sessionsByPath({ watches, hides }: ServingFacts): WatchGroups {
+  for (const [path, clients] of watches.byPath()) if (!hides(path)) yield [path, Array.from(clients, sessionOf)];
 }
 
 function sessionOf({ session }: AttachedClient): string {

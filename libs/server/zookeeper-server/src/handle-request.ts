@@ -103,7 +103,8 @@ function dispatch(request: ZookeeperRequest, context: HandlerContext): RequestOu
     case 'getAllChildrenNumber':
     case 'multiRead': {
       const arm = (kind: 'data' | 'child', path: string) => tryWatch(kind, path, context);
-      return { reply: handleRead(parts.tree(), request, { isAllowed: createAccessCheck(session.identities), arm }) };
+      const tree = parts.authorization.treeOf(client) ?? parts.tree();
+      return { reply: handleRead(tree, request, { isAllowed: createAccessCheck(session.identities), arm }) };
     }
     case 'reconfig':
       return rejected('ReconfigDisabled');

@@ -3,6 +3,7 @@ import type { ClientTree, WatchRegistry } from '@milena/zookeeper';
 import type { AttachedClient } from './attached-client';
 import type { CallController } from './call-controller';
 import type { FetchReadIndex } from './fetch-read-index';
+import type { KafkaAuthorization } from './kafka-authorization';
 import type { RejectionLog } from './rejection-log';
 import type { RequestStatistics } from './request-statistics';
 import type { SaslAuthentication } from './sasl-authentication';
@@ -19,6 +20,7 @@ export interface ServerParts {
   /** SASL settings of the port; undefined if it has no SASL. */
   readonly logins: SaslAuthentication | undefined;
   readonly watches: WatchRegistry<AttachedClient>;
+  readonly authorization: KafkaAuthorization;
   readonly clients: ServedClients;
   readonly renewal: SessionRenewal;
   readonly statistics: RequestStatistics;

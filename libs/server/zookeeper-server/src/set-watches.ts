@@ -48,10 +48,10 @@ export function tryWatch(kind: WatchKind, path: string, { client, parts }: Watch
 
 function restore(request: SetWatches, context: WatchContext): boolean {
   const { client, parts } = context;
-  const tree = parts.tree();
+  const tree = parts.authorization.treeOf(client) ?? parts.tree();
   const { missed, armed } = catchUpWatches(tree, request);
   if (!armed.every(({ kind, path }) => tryWatch(kind, path, context))) return false;
-  const send = createEventSender({ tree, before: tree.znodes });
+  const send = createEventSender({ tree, before: parts.tree().znodes });
   for (const event of missed) send(client, event);
   return true;
 }

@@ -1,16 +1,18 @@
 import type { Plain } from '@milena/cluster-protocol';
 import type { CallSeries, ControllerCalls } from '@milena/controller-client';
-import { noZnodes, type ZnodeEvent, type ZnodesImage } from '@milena/metadata';
+import { noZnodes, type MetadataImage, type ZnodeEvent } from '@milena/metadata';
 import { failure, invariant, success, type Result, type Steps } from '@milena/model';
 import { BackgroundTask, TimeSlicer, type Platform, type TraceContext } from '@milena/platform';
 import type { ListShimWatchesRequest, ListShimWatchesResponse } from '@milena/proto/node/shim';
 import type { MetadataLog, SnapshotTriggers } from '@milena/raft-driver';
 import {
   notWhitelisted,
+  protectedDirectories,
   SUPPORTED_WORDS,
   WatchRegistry,
   type AttachedSession,
   type ClientTree,
+  type RestrictedTree,
   type ServerRole,
   type ServerStatus,
   type Session,
@@ -23,6 +25,7 @@ import { createEventSender } from './event-sender';
 import { createFetchReadIndex } from './fetch-read-index';
 import { FollowedTree } from './followed-tree';
 import { fourLetterResponse } from './four-letter-response';
+import { KafkaAuthorization } from './kafka-authorization';
 import { listWatches } from './list-watches';
 import { RejectionLog } from './rejection-log';
 import { RequestStatistics } from './request-statistics';
@@ -93,6 +96,7 @@ export class ZookeeperServer {
       settings,
       sha1,
       watches: this.#watches,
+      authorization: new KafkaAuthorization(settings, () => this.#tree()),
       clients: this.#clients,
       renewal: this.#renewal,
       statistics: this.#statistics,
@@ -158,12 +162,14 @@ export class ZookeeperServer {
       this.rejections.log(needsSasl ? 'saslRequired' : 'word', { client, word });
       return notWhitelisted(word);
     }
-    const status = this.#status();
     const tree = this.#followed?.tree;
+    const restricted = tree && this.#parts.authorization.anonymousTree(client);
+    const hides = (path: string): boolean => restricted?.hides(path) === true;
+    const status = this.#status(restricted);
     const isServing = status !== undefined && tree !== undefined;
     return fourLetterResponse(supported, {
       settings,
-      serving: isServing ? { status, tree, watches: this.#watches } : undefined,
+      serving: isServing ? { status, tree, watches: this.#watches, hides } : undefined,
     });
   }
 
@@ -229,13 +235,19 @@ export class ZookeeperServer {
     for (const client of this.#clients.all()) client.close('Kafka metadata was mounted or unmounted');
   }
 
-  *#fire(events: readonly ZnodeEvent[], before: ZnodesImage, trace: TraceContext | undefined): Steps {
+  *#fire(events: readonly ZnodeEvent[], before: MetadataImage, trace: TraceContext | undefined): Steps {
     const span = trace && new FiredWatchesSpan(this.options.platform.tracer, trace);
-    const send = createEventSender({ tree: this.#tree(), before }, (event) => span?.add(event));
+    const tree = this.#tree();
+    const { authorization } = this.#parts;
+    const send = createEventSender({ tree, before: before.znodes }, (event) => span?.add(event));
     let countInStep = 0;
     const deliver: typeof send = (client, event) => {
       countInStep += 1;
       send(client, event);
+    };
+    const hidden = (event: ZnodeEvent) => (client: AttachedClient) => {
+      countInStep += 1;
+      return authorization.treeOf(client)?.hides(event.path) === true;
     };
     for (const event of events) {
       if (countInStep >= EVENTS_PER_STEP) {
@@ -243,8 +255,11 @@ export class ZookeeperServer {
         yield;
       }
       countInStep += 1;
-      this.#watches.fire(event, deliver);
+      const isProtected = authorization.isEnforced && tree.isKafkaPath(event.path);
+      this.#watches.fire(event, deliver, isProtected ? hidden(event) : undefined);
     }
+    if (before.acls !== tree.image.acls)
+      for (const path of protectedDirectories(tree)) this.#watches.fireChildren(path, deliver);
     span?.end();
   }
 
@@ -291,7 +306,7 @@ export class ZookeeperServer {
     return attached === undefined && this.isFollowing() && (isReadOnly || this.#parts.takesZnodes());
   }
 
-  #status(): ServerStatus | undefined {
+  #status(restricted: RestrictedTree | undefined): ServerStatus | undefined {
     const tree = this.#followed?.tree;
     const { state } = this.#availability;
     if (tree === undefined || state === 'starting') return undefined;
@@ -312,7 +327,7 @@ export class ZookeeperServer {
       })),
       outstanding: clients.reduce((sum, { outstanding }) => sum + outstanding, 0),
       zxid: tree.lastZxid,
-      znodeCount: tree.znodeCount,
+      znodeCount: (restricted ?? tree).znodeCount,
       ephemeralCount: tree.ephemeralCount,
       watchCount: this.#watches.count,
     };

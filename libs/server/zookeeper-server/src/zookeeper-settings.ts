@@ -16,6 +16,10 @@ export interface ZookeeperSettings {
   readonly kafkaChroot: string;
   /** The value of `super.users`: principals that pass every ACL check, separated by semicolons. */
   readonly superUsers: string;
+  /** Whether this shim has `authorizer.class.name`. */
+  readonly hasAuthorizer: boolean;
+  /** The value of `allow.everyone.if.no.acl.found`. */
+  readonly allowsWithoutAcl: boolean;
   /** The four-letter words that the shim executes. */
   readonly enabledWords: readonly SupportedWord[];
   /** The values that `conf` reports, under ZooKeeper's names. */

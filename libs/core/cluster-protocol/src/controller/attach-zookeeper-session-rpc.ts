@@ -19,11 +19,13 @@ export const attachZookeeperSessionRpc = defineRpc(
     }),
   },
   {
-    toWire: ({ session, zxid }: AttachSessionResponse) => ({
+    toWire: ({ session, zxid, hasAuthorizer }: AttachSessionResponse) => ({
+      hasAuthorizer,
       zxid: BigInt(zxid),
       ...(session === undefined ? {} : { session: attachedToWire(session) }),
     }),
-    fromWire: ({ session, zxid }): AttachSessionResponse => ({
+    fromWire: ({ session, zxid, hasAuthorizer }): AttachSessionResponse => ({
+      hasAuthorizer,
       zxid: offsetFromWire(zxid),
       session: session === undefined ? undefined : attachedFromWire(session),
     }),

@@ -138,8 +138,8 @@ const CASES = [
   ),
   ...responses(
     attachZookeeperSessionRpc,
-    { session: undefined, zxid: 9 },
-    { session: { sessionId: 7, attachment: 2 }, zxid: 9 },
+    { session: undefined, zxid: 9, hasAuthorizer: false },
+    { session: { sessionId: 7, attachment: 2 }, zxid: 9, hasAuthorizer: true },
   ),
   ...requests(renewZookeeperSessionsRpc, [], [{ sessionId: 7, attachment: 2, idleMs: 1_500 }]),
   ...responses(renewZookeeperSessionsRpc, [], [{ sessionId: 7, attachment: 2 }]),

@@ -64,6 +64,12 @@ export const bodyOf = {
     (token: string): WriteBody =>
     (writer) =>
       writeText(writer, token),
+  addWatch:
+    (path: string, mode: 'persistent' | 'persistentRecursive'): WriteBody =>
+    (writer) => {
+      writeText(writer, path);
+      writer.int32(mode === 'persistent' ? 0 : 1);
+    },
   setWatches: (relativeZxid: number, paths: { data?: string[]; exist?: string[]; child?: string[] }) => {
     const none = { data: [], exist: [], child: [], persistent: [], persistentRecursive: [] };
     return body({ operation: 'setWatches', relativeZxid: BigInt(relativeZxid), ...none, ...paths });

@@ -1,4 +1,4 @@
-import { noZnodes, znodeName, type ZnodesImage } from '@milena/metadata';
+import { emptyImage, noZnodes, znodeName, type MetadataImage, type ZnodesImage } from '@milena/metadata';
 import { DataZnode } from '../projection/data-znode';
 import { KafkaMount, sharedParentAcl } from '../projection/kafka-mount';
 import type { ProjectedChange } from '../projection/projected-topics';
@@ -27,6 +27,8 @@ export class ClientTree implements ZnodeTree {
   readonly #configuredMount: KafkaMount;
   #mount: KafkaMount;
   #znodes = noZnodes;
+  #image = emptyImage;
+  #aclZxid = BEFORE_THE_LOG.zxid;
   /** The shared parents that were read since the last change: building one looks up all of Kafka's paths below it. */
   readonly #sharedParents = new Map<string, Znode>();
 
@@ -45,6 +47,20 @@ export class ClientTree implements ZnodeTree {
     return this.#znodes;
   }
 
+  get image(): MetadataImage {
+    return this.#image;
+  }
+
+  /** zxid of the last change of Kafka's ACLs. */
+  get aclZxid(): number {
+    return this.#aclZxid;
+  }
+
+  /** Prefix of Kafka's paths: empty at the root, undefined if the metadata is not mounted. */
+  get kafkaPrefix(): string | undefined {
+    return this.#mount.prefix;
+  }
+
   /** Path of a client-created znode that prevents Kafka's metadata from being mounted. */
   get mountConflict(): string | undefined {
     return this.#mount === this.#configuredMount ? undefined : this.#configuredMount.conflictIn(this.#znodes);
@@ -61,6 +77,11 @@ export class ClientTree implements ZnodeTree {
   /** Whether a path is read-only because `zookeeper.kafka.chroot` mounts Kafka's metadata there. */
   isKafkaPath(path: string): boolean {
     return this.#mount.isKafkaPath(path);
+  }
+
+  /** Whether a path is reserved, or is an ancestor of a reserved path. */
+  isMountPath(path: string): boolean {
+    return this.#mount.isSharedParent(path) || this.#mount.isReserved(path);
   }
 
   find(path: string): Znode | undefined {
@@ -103,7 +124,9 @@ export class ClientTree implements ZnodeTree {
   /** Applies a batch of records. Each event is emitted after the change that it reports is visible. */
   apply(applied: ProjectedChange, onEvent?: OnZnodeEvent): void {
     this.#sharedParents.clear();
+    this.#image = applied.image;
     this.#znodes = applied.image.znodes;
+    if (applied.delta.hasChanged('acls')) this.#aclZxid = applied.change.zxid;
     this.#mount = this.#configuredMount.effectiveFor(this.#znodes);
     this.#projected.apply(applied, this.#mounted(onEvent));
     if (onEvent === undefined) return;

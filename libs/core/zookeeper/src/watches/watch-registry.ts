@@ -124,17 +124,23 @@ export class WatchRegistry<Watcher> {
 
   /**
    * Notifies the watchers of a change, at most once per watcher and path, and removes the one-time watches that fired.
+   * A watcher for which `isHidden` holds gets no event, and keeps its watches.
    */
-  fire({ type, path }: ZnodeEvent, deliver: DeliverEvent<Watcher>): void {
-    const notified = new Set<Watcher>(this.#take('data', path));
-    if (type === 'NodeDeleted') for (const watcher of this.#take('child', path)) notified.add(watcher);
+  fire({ type, path }: ZnodeEvent, deliver: DeliverEvent<Watcher>, isHidden?: (watcher: Watcher) => boolean): void {
+    const notified = new Set<Watcher>(this.#take('data', path, isHidden));
+    if (type === 'NodeDeleted') for (const watcher of this.#take('child', path, isHidden)) notified.add(watcher);
     this.#addLasting(notified, path);
-    for (const watcher of notified) deliver(watcher, { type, path });
+    for (const watcher of notified) if (isHidden?.(watcher) !== true) deliver(watcher, { type, path });
     const parent = type === 'NodeDataChanged' ? undefined : parentPath(path);
-    if (parent === undefined) return;
-    const parentWatchers = new Set<Watcher>(this.#take('child', parent));
-    for (const watcher of this.#tables.persistent.watchers(parent)) parentWatchers.add(watcher);
-    for (const watcher of parentWatchers) deliver(watcher, { type: 'NodeChildrenChanged', path: parent });
+    if (parent !== undefined) this.fireChildren(parent, deliver, isHidden);
+  }
+
+  /** Like `fire`, for a change of the list of a znode's children. */
+  fireChildren(path: string, deliver: DeliverEvent<Watcher>, isHidden?: (watcher: Watcher) => boolean): void {
+    const notified = new Set<Watcher>(this.#take('child', path, isHidden));
+    for (const watcher of this.#tables.persistent.watchers(path)) notified.add(watcher);
+    for (const watcher of notified)
+      if (isHidden?.(watcher) !== true) deliver(watcher, { type: 'NodeChildrenChanged', path });
   }
 
   #addLasting(notified: Set<Watcher>, path: string): void {
@@ -146,8 +152,8 @@ export class WatchRegistry<Watcher> {
     }
   }
 
-  #take(kind: 'data' | 'child', path: string): readonly Watcher[] {
-    const watchers = this.#tables[kind].take(path);
+  #take(kind: 'data' | 'child', path: string, isKept: ((watcher: Watcher) => boolean) | undefined): readonly Watcher[] {
+    const watchers = this.#tables[kind].take(path, isKept);
     for (const watcher of watchers) this.#charge(watcher, -cost(path));
     return watchers;
   }

@@ -48,9 +48,10 @@ export class WatchTable<Watcher> {
     return true;
   }
 
-  /** Removes all watches on a path and returns their watchers. */
-  take(path: string): readonly Watcher[] {
-    const watchers = [...this.watchers(path)];
+  /** Removes the watches on a path, except those for which `isKept` holds, and returns their watchers. */
+  take(path: string, isKept: ((watcher: Watcher) => boolean) | undefined): readonly Watcher[] {
+    const all = [...this.watchers(path)];
+    const watchers = isKept === undefined ? all : all.filter((watcher) => !isKept(watcher));
     for (const watcher of watchers) this.remove(watcher, path);
     return watchers;
   }

@@ -5,7 +5,7 @@ import type { AttachedSession, AttachSessionRequest, AttachSessionResponse } fro
 export interface AttachDecision {
   readonly records: readonly MetadataRecord[];
   /** Builds the response. `baseOffset` is the offset of the first record; undefined if there are no records. */
-  respond(baseOffset: number | undefined): AttachSessionResponse;
+  respond(baseOffset: number | undefined): Omit<AttachSessionResponse, 'hasAuthorizer'>;
 }
 
 /** Creates a session, or moves it to a new connection. Requests from the previous connection are then rejected. */

@@ -28,6 +28,8 @@ export interface AttachSessionResponse {
   readonly session: AttachedSession | undefined;
   /** The session is visible on every node that has applied the log up to this zxid. */
   readonly zxid: number;
+  /** Whether the controller has `authorizer.class.name`. */
+  readonly hasAuthorizer: boolean;
 }
 
 /** The write requests of one client, in arrival order. */

@@ -55,7 +55,7 @@ export const SECURITY_KEYS = {
     ...STATIC_CONFIG,
     type: 'string',
     default: '',
-    doc: 'Enables authorization on brokers and gateways. With org.apache.kafka.metadata.authorizer.StandardAuthorizer, every client request is checked against the ACLs. kafka.security.authorizer.AclAuthorizer selects the same authorizer, in KRaft mode too. No other class is supported. Empty allows all requests.',
+    doc: 'Enables authorization on brokers and gateways, and of Kafka metadata on ZooKeeper shims. With org.apache.kafka.metadata.authorizer.StandardAuthorizer, every client request is checked against the ACLs. kafka.security.authorizer.AclAuthorizer selects the same authorizer, in KRaft mode too. No other class is supported. Empty allows all requests.',
   },
   'config.providers': {
     scope: 'all',

@@ -18,6 +18,8 @@ const SETTINGS: ZookeeperSettings = {
   hiddenListener: 'INTERNAL',
   kafkaChroot: '/',
   superUsers: '',
+  hasAuthorizer: false,
+  allowsWithoutAcl: false,
   enabledWords: [],
   configuration: {},
   environment: {},

@@ -20,7 +20,10 @@ export const attachZookeeperSessionApi: ControllerApi<AttachSessionRequest, Atta
       const outcome = controller.submit(
         (image) => {
           const { records, respond } = decideAttach(image.znodes, request, zookeeper.lastZxid(image));
-          return { records: atLeastOneRecord(records), respond: (appended) => respond(appended?.baseOffset) };
+          return {
+            records: atLeastOneRecord(records),
+            respond: (appended) => ({ ...respond(appended?.baseOffset), hasAuthorizer: zookeeper.hasAuthorizer }),
+          };
         },
         { operation: 'attach ZooKeeper session', timeoutMs: CONTROLLER_LIMITS.commitWaitMsMax, ...origin },
       );

@@ -25,6 +25,8 @@ export class ZookeeperControlManager {
   readonly changeBytesMax: number;
   /** `zookeeper.enforce.quota` */
   readonly enforcesQuota: boolean;
+  /** Whether `authorizer.class.name` is set. */
+  readonly hasAuthorizer: boolean;
   readonly #containers: ContainerManager;
   readonly #fullWarning: RateLimitedWarning;
   #epochStart = ZERO_OFFSET;
@@ -44,6 +46,7 @@ export class ZookeeperControlManager {
     this.sizeInBytesMax = server.number('zookeeper.tree.bytes.max');
     this.changeBytesMax = znodeWriteLimits(server).changeBytesMax;
     this.enforcesQuota = server.boolean('zookeeper.enforce.quota');
+    this.hasAuthorizer = server.string('authorizer.class.name') !== '';
     this.#containers = new ContainerManager(controller, server.number('zookeeper.znode.container.check.interval.ms'));
     this.#fullWarning = warning('the znode tree is close to its size limit zookeeper.tree.bytes.max');
   }

@@ -25,6 +25,8 @@ export const SHIM_FIXTURE_SETTINGS: ZookeeperSettings = {
   hiddenListener: 'INTERNAL',
   kafkaChroot: '/',
   superUsers: '',
+  hasAuthorizer: false,
+  allowsWithoutAcl: false,
   enabledWords: whitelistedWords(['*']),
   configuration: { clientPort: 2181, tickTime: 500 },
   environment: { 'host.name': 'test' },

@@ -6,7 +6,7 @@ import {
   type Rpc,
 } from '@milena/cluster-protocol';
 import { encodeMetadataRecord, type MetadataRecord, type ZnodesImage } from '@milena/metadata';
-import { failure, offset, runAtOnce, timestampMs, ZERO_UUID } from '@milena/model';
+import { failure, offset, runAtOnce, timestampMs, ZERO_UUID, type Uuid } from '@milena/model';
 import { sleep, type TraceContext, type UnaryOutcome } from '@milena/platform';
 import { createVirtualTime, type RecordingTracer, type VirtualTime } from '@milena/platform/testing';
 import type { MetadataLogListener } from '@milena/raft-driver';
@@ -29,6 +29,8 @@ export class ShimTestCluster {
   /** Number of upcoming calls to reject with THROTTLING_QUOTA_EXCEEDED. */
   busyCalls = 0;
   responseDelayMs = 0;
+  /** Whether the controller has `authorizer.class.name`. */
+  hasAuthorizer = false;
   /** Number of calls that are delayed, or wait for the controller to be reachable. */
   callsInFlight = 0;
   /** The tracer of the shims that start from now on, which it names by `shimCount`. */
@@ -100,9 +102,9 @@ export class ShimTestCluster {
     this.append([{ type: 'FeatureLevelRecord', name: 'znodes.version', featureLevel }]);
   }
 
-  /** Creates a topic. */
-  topic(name: string, partitionCount: number): void {
-    const topicId = Buffer.alloc(16, 7).toString('base64url');
+  /** Creates a topic, and returns its id. */
+  topic(name: string, partitionCount: number): Uuid {
+    const topicId = Buffer.alloc(16, `${this.zxid} `).toString('base64url');
     const partition = { topicId, replicas: [1], isr: [1], addingReplicas: [], removingReplicas: [], leader: 1 };
     const epochs = { leaderEpoch: 0, partitionEpoch: 0 };
     this.append([
@@ -116,6 +118,7 @@ export class ShimTestCluster {
         partitionId,
       })),
     ]);
+    return topicId;
   }
 
   series(): this {
@@ -155,8 +158,8 @@ export class ShimTestCluster {
           readIndex: offset(this.zxid),
         });
       case attachZookeeperSessionRpc.method: {
-        const decision = decideAttach(image.znodes, attachZookeeperSessionRpc.decodeRequest(bytes), this.zxid);
-        return this.#carryOut(attachZookeeperSessionRpc, decision);
+        const { records, respond } = decideAttach(image.znodes, attachZookeeperSessionRpc.decodeRequest(bytes), this.zxid);
+        return this.#carryOut(attachZookeeperSessionRpc, { records, respond: (baseOffset) => ({ ...respond(baseOffset), hasAuthorizer: this.hasAuthorizer }) });
       }
       case writeZnodesRpc.method: {
         const request = writeZnodesRpc.decodeRequest(bytes);
