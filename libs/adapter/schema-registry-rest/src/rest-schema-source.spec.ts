@@ -7,13 +7,18 @@ import { createRestSchemaSource, type RestRegistry } from './rest-schema-source'
 let server: Server | undefined;
 afterEach(() => server?.close().closeAllConnections());
 
-async function lookUp(locator: SchemaLocator, listener: RequestListener, options: Partial<RestRegistry> = {}) {
+async function lookUp(
+  locator: SchemaLocator,
+  listener: RequestListener,
+  options: Partial<RestRegistry> = {},
+  mayRead?: (subject: string) => boolean,
+) {
   server = createServer(listener).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const url = `http://alice:secret@127.0.0.1:${(server.address() as AddressInfo).port}/api/`;
   const source = createRestSchemaSource({ url, timeoutMs: 60_000, ...options });
   if (!source.ok) throw new Error(source.error.message);
-  return source.value(locator);
+  return source.value(locator, mayRead);
 }
 
 it('resolves references once each, after their own references', async () => {
@@ -70,4 +75,20 @@ it('gives up on a response that is too large, before it ends', async () => {
 
 it.each(['localhost:8081', 'file:///etc/passwd', 'http://a,b'])('rejects the URL %s', (url) => {
   expect(createRestSchemaSource({ url, timeoutMs: 1 })).toMatchObject({ error: { code: 'INVALID_CONFIG' } });
+});
+
+it.each([
+  [{ id: 1 }, true],
+  [{ id: 2 }, false],
+  [{ id: 3 }, false],
+  [{ subject: 'orders', version: 1 }, true],
+  [{ subject: 'salaries', version: 1 }, false],
+])('for a caller who may read only the subject orders, finds %j: %s', async (locator, isFound) => {
+  const versions: Record<string, unknown> = {
+    '/api/schemas/ids/1/versions?deleted=true': [{ subject: 'salaries' }, { subject: 'orders' }],
+    '/api/schemas/ids/2/versions?deleted=true': [{ subject: 'salaries' }],
+  };
+  const registry: RequestListener = ({ url = '' }, response) =>
+    response.end(JSON.stringify(versions[url] ?? { id: 1, schema: 'text' }));
+  expect((await lookUp(locator, registry, {}, (subject) => subject === 'orders')).ok).toBe(isFound);
 });

@@ -9,7 +9,7 @@ import {
   type SchemaReference,
   type SchemaType,
 } from '@milena/model';
-import type { FoundSchema, SchemaLocator, SchemaSource } from '@milena/platform';
+import type { FoundSchema, SchemaLocator, SharedSchemaSource } from '@milena/platform';
 import { httpGet, type ByteBudget } from './http-get';
 
 const LOOKUP_BYTES_MAX = 8 * 1024 * 1024;
@@ -34,10 +34,11 @@ interface RestSchema {
   readonly references: readonly SchemaReference[];
 }
 
+type Response = Awaited<ReturnType<typeof httpGet>>;
 type Get = (locator: SchemaLocator, options?: { readonly isReference: boolean }) => Promise<Result<RestSchema>>;
 
 /** Creates a source that reads from a registry's REST API. Fails with INVALID_CONFIG if the URL is invalid. */
-export function createRestSchemaSource(registry: RestRegistry): Result<SchemaSource> {
+export function createRestSchemaSource(registry: RestRegistry): Result<SharedSchemaSource> {
   const { basicUserInfo, bearerToken, ca, timeoutMs } = registry;
   const base = URL.canParse(registry.url) ? new URL(registry.url) : undefined;
   if (base === undefined || !/^https?:$/.test(base.protocol) || base.host.includes(','))
@@ -49,20 +50,44 @@ export function createRestSchemaSource(registry: RestRegistry): Result<SchemaSou
   };
   if (bearerToken) Object.assign(connection.headers ?? {}, { authorization: `Bearer ${bearerToken}` });
   const name = `the schema registry at ${base.host}`;
-  return success((wanted) => {
+  return success(async (wanted, mayRead) => {
     const signal = AbortSignal.timeout(timeoutMs);
     const budget: ByteBudget = { remaining: LOOKUP_BYTES_MAX };
-    return withImports(wanted, async (locator, options) => {
+    const get = async (locator: SchemaLocator, suffix: string): Promise<Result<string>> => {
       // A path in the options is sent as it is. In a URL, the subject `..` would leave the API's path.
-      const path = base.pathname.replace(/\/$/, '') + pathOf(locator) + (options?.isReference ? '?deleted=true' : '');
+      const path = base.pathname.replace(/\/$/, '') + pathOf(locator) + suffix;
       try {
-        return schemaOf(await httpGet(base, { ...connection, path, signal }, budget), name, locator);
+        return bodyOf(await httpGet(base, { ...connection, path, signal }, budget), name, locator);
       } catch (error) {
         if (signal.aborted) return failure('REQUEST_TIMED_OUT', `${name} did not respond within ${timeoutMs} ms`);
         return failure('NETWORK_EXCEPTION', `failed to reach ${name}: ${(error as NodeJS.ErrnoException).code}`);
       }
+    };
+    if (mayRead !== undefined && !('guid' in wanted)) {
+      const subjects =
+        'id' in wanted ? subjectsIn(await get(wanted, '/versions?deleted=true')) : success([wanted.subject]);
+      if (!subjects.ok) return subjects;
+      if (!subjects.value.some((subject) => mayRead(subject)))
+        return failure('CLUSTER_AUTHORIZATION_FAILED', `the caller needs READ on a subject to use ${describe(wanted)}`);
+    }
+    return withImports(wanted, async (locator, options) => {
+      const body = await get(locator, options?.isReference ? '?deleted=true' : '');
+      if (!body.ok) return body;
+      const parsed = parseSchema(body.value, locator);
+      return parsed === undefined ? failure('NETWORK_EXCEPTION', `${name} did not return a schema`) : success(parsed);
     });
   });
+}
+
+/** The subjects in the list of a schema's versions. A malformed list has none. */
+function subjectsIn(body: Result<string>): Result<readonly string[]> {
+  if (!body.ok) return body;
+  try {
+    const versions = JSON.parse(body.value) as readonly Record<string, unknown>[];
+    return success(versions.flatMap(({ subject }) => (typeof subject === 'string' ? [subject] : [])));
+  } catch {
+    return success([]);
+  }
 }
 
 async function withImports(locator: SchemaLocator, get: Get): Promise<Result<FoundSchema>> {
@@ -101,11 +126,7 @@ function describe(locator: SchemaLocator): string {
   return `${locator.version === 'latest' ? '' : `version ${locator.version} of `}subject '${locator.subject}'`;
 }
 
-function schemaOf(
-  { status, body }: Awaited<ReturnType<typeof httpGet>>,
-  registry: string,
-  locator: SchemaLocator,
-): Result<RestSchema> {
+function bodyOf({ status, body }: Response, registry: string, locator: SchemaLocator): Result<string> {
   const schema = describe(locator);
   if (status === 404) return failure('RESOURCE_NOT_FOUND', `${registry} does not have ${schema}`);
   if (status === 401) return failure('SASL_AUTHENTICATION_FAILED', `${registry} requires valid credentials`);
@@ -113,8 +134,7 @@ function schemaOf(
   if (status === 400 || status === 422) return failure('INVALID_REQUEST', `${registry} rejects ${schema} as invalid`);
   if (status !== 200) return failure('NETWORK_EXCEPTION', `${registry} responded with HTTP status ${status}`);
   if (body === undefined) return failure('INVALID_REQUEST', `${schema} exceeds ${LOOKUP_BYTES_MAX} bytes`);
-  const parsed = parseSchema(body, locator);
-  return parsed === undefined ? failure('NETWORK_EXCEPTION', `${registry} did not return a schema`) : success(parsed);
+  return success(body);
 }
 
 function parseSchema(body: string, locator: SchemaLocator): RestSchema | undefined {

@@ -73,6 +73,6 @@ export { BoundedQueue } from './bounded-queue';
 export { ONLY_TURN, RequestPipeline, type Turn } from './request-pipeline';
 export { runInSlices, TimeSlicer } from './time-slicer';
 export type { PayloadOptions, SchemaEngine, SharedSchemaEngine } from './schema-engine';
-export type { FoundSchema, SchemaLocator, SchemaSource } from './schema-source';
+export type { FoundSchema, SchemaLocator, SchemaSource, SharedSchemaSource } from './schema-source';
 export type { ByteRange, ObjectBody, ObjectPage, ObjectStore, StoreErrorKind, StoreResult } from './object-store';
 export { isObjectKey, OBJECT_KEYS_MAX } from './object-store';

@@ -21,3 +21,12 @@ export interface FoundSchema extends ResolvedSchema {
  * - any other error if the registry is unavailable.
  */
 export type SchemaSource = (locator: SchemaLocator) => Promise<Result<FoundSchema>>;
+
+/**
+ * A `SchemaSource` whose credentials are not those of its caller. With `mayRead`, it finds a subject's version, or a schema
+ * by id, only if the caller may read one of its subjects. A GUID is a hash of the schema, so no caller can guess one.
+ */
+export type SharedSchemaSource = (
+  locator: SchemaLocator,
+  mayRead?: (subject: string) => boolean,
+) => Promise<Result<FoundSchema>>;

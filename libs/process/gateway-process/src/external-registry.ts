@@ -1,11 +1,11 @@
 import type { ServerConfig } from '@milena/config-schema';
 import { SCHEMA_LOOKUP_TIMEOUT_MS } from '@milena/gateway-server';
-import type { SchemaSource } from '@milena/platform';
+import type { SharedSchemaSource } from '@milena/platform';
 import { createRestSchemaSource } from '@milena/schema-registry-rest';
 import { readCaFile } from '@milena/tls';
 
 /** Returns the registry at `admin.schema.registry.url`, if that is set. Throws if its settings are invalid. */
-export function externalRegistry(server: ServerConfig): SchemaSource | undefined {
+export function externalRegistry(server: ServerConfig): SharedSchemaSource | undefined {
   const url = server.string('admin.schema.registry.url');
   if (!url) return undefined;
   // The value of this key is not hidden as a password is.

@@ -4,7 +4,7 @@ import type { ServerConfig } from '@milena/config-schema';
 import type { LeaderInfo, QuorumLeaderChannel } from '@milena/controller-client';
 import type { ScramCredential } from '@milena/metadata';
 import type { Result } from '@milena/model';
-import type { Platform, SchemaSource, SharedSchemaEngine } from '@milena/platform';
+import type { Platform, SharedSchemaSource, SharedSchemaEngine } from '@milena/platform';
 import type { AppliedMetadata } from './applied-metadata';
 import type { CallHistory } from './metadata/history-calls';
 import type { TopicNames } from './metadata/topic-names';
@@ -83,7 +83,7 @@ export interface GatewayContext {
   /** Decodes and encodes records with schemas. */
   readonly schemaEngineOf: SharedSchemaEngine;
   /** The registry at `admin.schema.registry.url`, which replaces the cluster's own for records; undefined for none. */
-  readonly externalRegistry: SchemaSource | undefined;
+  readonly externalRegistry: SharedSchemaSource | undefined;
   /** The channel to the leader of the metadata log. */
   readonly quorum: QuorumLeaderChannel;
 }

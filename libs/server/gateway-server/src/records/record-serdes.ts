@@ -1,4 +1,4 @@
-import { invalidField, resourceId, type AdminCaller, type AdminRequest } from '@milena/admin-api';
+import { invalidField, resourceId, type AdminCall, type AdminRequest } from '@milena/admin-api';
 import { failure, success, type ResolvedSchema, type Result } from '@milena/model';
 import type { FoundSchema, SchemaSource } from '@milena/platform';
 import { SerdeFormat, type RecordService, type Serde } from '@milena/proto/admin/record';
@@ -46,7 +46,7 @@ export class RecordSerdes {
   }
 
   /** Creates the decoder for one call. Fails with INVALID_REQUEST if a serde is invalid. */
-  async decoder(request: SerdeFields, caller: AdminCaller): Promise<Result<CallerDecoder>> {
+  async decoder(request: SerdeFields, caller: AdminCall): Promise<Result<CallerDecoder>> {
     const formats: Record<RecordPart, DataFormat> = { key: 'auto', value: 'auto' };
     for (const part of ['key', 'value'] as const) {
       const serde = request[`${part}Serde`];
@@ -63,7 +63,7 @@ export class RecordSerdes {
   }
 
   /** Encodes the keys or values of a request, and returns them by the index of their record. Fails at the first misfit. */
-  async encode(request: ProduceRequest, part: RecordPart, caller: AdminCaller): Promise<Result<Map<number, Buffer>>> {
+  async encode(request: ProduceRequest, part: RecordPart, caller: AdminCall): Promise<Result<Map<number, Buffer>>> {
     const encoding = await this.#encodingOf(request, part, caller);
     if (!encoding.ok) return encoding;
     const encoded = new Map<number, Buffer>();
@@ -90,7 +90,7 @@ export class RecordSerdes {
   async #encodingOf(
     request: ProduceRequest,
     part: RecordPart,
-    caller: AdminCaller,
+    caller: AdminCall,
   ): Promise<Result<DataEncoding | undefined>> {
     const serde = request[`${part}Serde`];
     if (serde === undefined) return success(undefined);
@@ -110,7 +110,7 @@ export class RecordSerdes {
   async #formatOf(
     serde: Serde,
     part: RecordPart,
-    caller: AdminCaller,
+    caller: AdminCall,
     { hasSubject }: { hasSubject: boolean },
   ): Promise<Result<DataFormat>> {
     const { format, subject, schemaFiles, messageName } = serde;
@@ -126,10 +126,14 @@ export class RecordSerdes {
     return schema.ok ? success({ schema: schema.value, messageName: messageName || undefined }) : schema;
   }
 
-  #source(caller: AdminCaller): SchemaSource {
+  #source(caller: AdminCall): SchemaSource {
     const { externalRegistry, registry, platform } = this.context;
-    const source =
-      externalRegistry ?? createGrpcSchemaSource((method, request) => registry.forward(method, request, caller));
+    // The access of a stream changes with the ACLs, so it is read at each lookup.
+    const mayRead = (subject: string): boolean => caller.access.may('READ', 'SUBJECT', subject);
+    const source: SchemaSource =
+      externalRegistry === undefined
+        ? createGrpcSchemaSource((method, request) => registry.forward(method, request, caller))
+        : (locator) => externalRegistry(locator, caller.access.restriction && mayRead);
     return async (locator) => {
       if (platform.clock.monotonicMs() < this.#pausedUntilMs) return TIMED_OUT;
       const found = await new Promise<Result<FoundSchema>>((resolve, reject) => {

@@ -4,7 +4,7 @@ import type { Rpc } from '@milena/cluster-protocol';
 import { resolveServerConfig } from '@milena/config-schema';
 import type { MetadataRecord } from '@milena/metadata';
 import { failure, success, uuidFromBytes, type Failure, type Result, type Uuid } from '@milena/model';
-import { noMeter, noTracer, type SchemaSource, type TraceContext, type UnaryOutcome } from '@milena/platform';
+import { noMeter, noTracer, type SharedSchemaSource, type TraceContext, type UnaryOutcome } from '@milena/platform';
 import {
   createMemoryDisk,
   createMemoryNetwork,
@@ -47,7 +47,7 @@ export class GatewayFixture {
   constructor(
     keys: Readonly<Record<string, string>> = {},
     admitChange: AdmitChange = () => true,
-    externalRegistry?: SchemaSource,
+    externalRegistry?: SharedSchemaSource,
   ) {
     const entries = { 'node.id': '201', 'process.roles': 'gateway', 'controller.listener.names': 'CONTROLLER' };
     const origin = { source: 'file', place: 'spec' } as const;
@@ -89,7 +89,10 @@ export class GatewayFixture {
   }
 
   /** Creates a fixture whose gateway has caught up with `records`. */
-  static async with(records: readonly MetadataRecord[] = [], externalRegistry?: SchemaSource): Promise<GatewayFixture> {
+  static async with(
+    records: readonly MetadataRecord[] = [],
+    externalRegistry?: SharedSchemaSource,
+  ): Promise<GatewayFixture> {
     const fixture = new GatewayFixture({}, undefined, externalRegistry);
     if (records.length > 0) fixture.log.commit(records);
     await fixture.pollReadiness(2);
