@@ -72,7 +72,7 @@ export { clientSessionId, loggedSessionId, readerSessionId, sessionIdText } from
 export { SessionLeases } from './sessions/session-leases';
 export { negotiatedTimeoutMs, type Session, type SessionTimeouts } from './sessions/session';
 export { ClientZnode } from './tree/client-znode';
-export { isPathVisible, mayRead, type ZnodeViewer } from './tree/znode-viewer';
+export { isPathVisible, isStoredKafkaPath, mayRead, type ZnodeViewer } from './tree/znode-viewer';
 export { ClientTree } from './tree/client-tree';
 export { protectedDirectories, RestrictedTree } from './tree/restricted-tree';
 export type { LogChange } from './tree/log-change';

@@ -25,6 +25,11 @@ const KAFKA_PATHS: readonly string[] = [
   '/log_dir_event_notification',
 ];
 
+/** Whether a path, relative to Kafka's chroot, is in one of the subtrees that Kafka uses. */
+export function isKafkaSubtree(path: string): boolean {
+  return KAFKA_PATHS.some((root) => isWithin(path, root));
+}
+
 /** Whether a text is a valid `zookeeper.kafka.chroot`: `none`, or a path outside `/zookeeper`. */
 export function isKafkaChroot(text: string): boolean {
   return (

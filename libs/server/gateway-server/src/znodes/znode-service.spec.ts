@@ -72,3 +72,38 @@ it('makes only an authenticated principal of super.users a super user', () => {
     znodeViewer(context, { principal, remoteAddress: '', access: new Access() }).isSuperUser;
   expect(['User:admin', 'User:ANONYMOUS', 'User:bob'].map(isSuper)).toEqual([true, false, false]);
 });
+
+it('shows the metadata that brokers in ZooKeeper mode have stored only with CLUSTER_ACTION', async () => {
+  const fixture = new GatewayFixture({ 'authorizer.class.name': 'any' });
+  const acl = {
+    type: 'AccessControlEntryRecord',
+    resourceType: 'CLUSTER',
+    resourceName: 'kafka-cluster',
+    patternType: 'LITERAL',
+    principal: 'User:*',
+    host: '*',
+    permissionType: 'ALLOW',
+  } as const;
+  const stored = ['', '/brokers', '/brokers/ids', '/config', '/config/users', '/config/users/ann', '/config/app'];
+  const paths = [...stored.map((path) => `/kafka${path}`), '/app', '/app/config', '/app/config/users'];
+  fixture.log.commit([{ ...acl, operation: 'DESCRIBE' }, ...paths.map((path) => created(path, READABLE))]);
+  await fixture.pollReadiness(2);
+  const denied = async (method: string) => {
+    const found = [];
+    for (const path of [...paths, '/kafka/config/users/absent']) {
+      const { failure } = await fixture.call(`ZnodeService/${method}`, { path });
+      if (failure?.code === 'CLUSTER_AUTHORIZATION_FAILED') found.push(path.slice('/kafka'.length));
+    }
+    return found;
+  };
+  for (const method of ['GetZnode', 'ListZnodes'])
+    expect(await denied(method)).toEqual([
+      '/brokers/ids',
+      '/config/users',
+      '/config/users/ann',
+      '/config/users/absent',
+    ]);
+  fixture.log.commit([{ ...acl, operation: 'CLUSTER_ACTION' }]);
+  await fixture.pollReadiness(2);
+  expect(await denied('GetZnode')).toEqual([]);
+});

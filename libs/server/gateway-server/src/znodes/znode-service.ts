@@ -2,7 +2,15 @@ import { adminMethods, invalidField, pageOf, requestedPage, type AdminCall, type
 import type { AclEntry, ZnodesImage } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import { ZnodeService } from '@milena/proto/admin/znode';
-import { ClientZnode, isZnodePath, maskedAclEntry, mayRead, sessionIdText, znodeStat } from '@milena/zookeeper';
+import {
+  ClientZnode,
+  isStoredKafkaPath,
+  isZnodePath,
+  maskedAclEntry,
+  mayRead,
+  sessionIdText,
+  znodeStat,
+} from '@milena/zookeeper';
 import type { GatewayContext } from '../gateway-context';
 import type { ReadFields } from '../read-metadata';
 import { timestampMessage } from '../timestamp';
@@ -22,13 +30,20 @@ export function znodeService(context: GatewayContext): readonly AdminMethod[] {
     const metadata = await context.read(fields, call);
     if (!metadata.ok) return metadata;
     const { znodes } = metadata.value.image;
+    const viewer = znodeViewer(context, call);
+    // These znodes have the configs of all topics, and SCRAM credentials.
+    if (!viewer.seesKafkaPaths && isStoredKafkaPath(znodes, path))
+      return failure(
+        'CLUSTER_AUTHORIZATION_FAILED',
+        `${call.principal} needs CLUSTER_ACTION on the cluster to read Kafka's metadata in the znode ${path}`,
+      );
     const acl = znodes.znode(path)?.acl;
     if (acl === undefined)
       return failure(
         'RESOURCE_NOT_FOUND',
         `no client has created the znode ${path}; Kafka's metadata is not shown as znodes`,
       );
-    if (mayRead(acl, znodeViewer(context, call))) return success(znodes);
+    if (mayRead(acl, viewer)) return success(znodes);
     const problem = `the ACL of znode ${path} does not allow world:anyone to read it`;
     return failure(
       'CLUSTER_AUTHORIZATION_FAILED',

@@ -621,6 +621,7 @@ export const ListWatchesResponseSchema: GenMessage<ListWatchesResponse> = /*@__P
  * Every method needs DESCRIBE on the cluster. Znode ACLs apply in addition: the caller reads as `world:anyone`, unless it
  * is authenticated and listed in the gateway's `super.users`. Lists of sessions and watches omit a path unless the caller
  * may read all its ancestors. Session passwords and the password hashes of `digest` ACLs are never returned.
+ * The metadata that brokers in ZooKeeper mode have stored needs CLUSTER_ACTION on the cluster.
  *
  * @generated from service milena.admin.v1.ZnodeService
  */
