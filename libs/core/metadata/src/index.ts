@@ -88,6 +88,7 @@ export { partitionAfter } from './partition-after';
 export { isBalanceActive, moveKey, type Balance, type BalanceMove, type MoveLimits } from './balancing/balance';
 export type { BrokerModeState } from './balancing/broker-mode';
 export { isCordoned } from './balancing/is-cordoned';
+export { isProtectedSchemasTopic, SCHEMAS_PROTECTED_KEY } from './schemas-topic';
 export { isMetadataOnlyInZookeeper, type ZkMigration, type ZkMigrationState } from './migration/zk-migration';
 export { finalizeBlockers, type MigrationBlocker } from './migration/finalize-blockers';
 export { machineLookup } from './machine-lookup';

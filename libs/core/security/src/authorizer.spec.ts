@@ -1,5 +1,5 @@
 import { resolveServerConfig } from '@milena/config-schema';
-import { createDelta, emptyImage, type ZkMigrationState } from '@milena/metadata';
+import { createDelta, emptyImage, type MetadataRecord, type ZkMigrationState } from '@milena/metadata';
 import { offset, ZERO_UUID } from '@milena/model';
 import { Authorizer } from './authorizer';
 import { REGISTRY_PRINCIPAL } from './registry-access';
@@ -33,6 +33,33 @@ describe('Authorizer', () => {
     expect(access.allowedOperations('TOPIC', '_schemas2')).toEqual([]);
     expect(access.allowedOperations('GROUP', '_schemas')).toEqual([]);
     expect(access.allowedOperations('CLUSTER')).toEqual([]);
+  });
+
+  it("does not let an ACL on the topic * read or change a schema registry's topic", () => {
+    const authorizer = createAuthorizer();
+    let image = emptyImage;
+    const allowedAfter = (record: MetadataRecord, topic = '_schemas') => {
+      const delta = createDelta(image);
+      delta.replay(record, offset(image.provenance.offset + 1), 1);
+      image = delta.apply();
+      const access = authorizer.access(image, { principal: 'User:alice', remoteAddress: 'a:1' }, 'test');
+      return access.allowedOperations('TOPIC', topic).join();
+    };
+    const topic = { resourceType: 'TOPIC', resourceName: '_schemas' } as const;
+    const acl = {
+      ...topic,
+      type: 'AccessControlEntryRecord',
+      patternType: 'LITERAL',
+      principal: 'User:alice',
+      host: '*',
+      permissionType: 'ALLOW',
+    } as const;
+    const all = allowedAfter({ ...acl, resourceName: '*', operation: 'ALL' });
+    const marker = { ...topic, type: 'ConfigRecord', name: 'schema.registry.topic.protected', value: 'true' } as const;
+    expect(allowedAfter(marker)).toBe('DESCRIBE,DESCRIBE_CONFIGS');
+    expect(allowedAfter(marker, 'orders')).toBe(all);
+    expect(allowedAfter({ ...acl, operation: 'READ' })).toBe('READ,DESCRIBE,DESCRIBE_CONFIGS');
+    expect(allowedAfter({ ...acl, resourceName: '*', operation: 'READ', permissionType: 'DENY' })).not.toMatch(/READ/);
   });
 
   it('CVE-2024-27309: admits only super users while the ACLs are only in ZooKeeper', () => {

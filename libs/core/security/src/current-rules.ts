@@ -1,21 +1,24 @@
-import { isMetadataOnlyInZookeeper, type MetadataImage } from '@milena/metadata';
+import { emptyImage, isMetadataOnlyInZookeeper, isProtectedSchemasTopic, type MetadataImage } from '@milena/metadata';
 import { AclIndex } from './acl-index';
 import type { AccessRules } from './decide-access';
 
 /** The rules in effect for a metadata image. They are the same object until the ACLs change. */
 export class CurrentRules {
   readonly #onlySuperUsers: AccessRules;
-  #last: { readonly of: MetadataImage['acls']; readonly rules: AccessRules } | undefined;
+  #image = emptyImage;
+  #rules: AccessRules;
 
-  constructor(private readonly settings: Omit<AccessRules, 'acls'>) {
-    this.#onlySuperUsers = { ...settings, acls: new AclIndex([]), allowsWithoutAcl: false };
+  constructor(settings: Pick<AccessRules, 'superUsers' | 'allowsWithoutAcl'>) {
+    const isSchemasTopic = (topic: string): boolean => isProtectedSchemasTopic(this.#image, topic);
+    this.#rules = { ...settings, acls: new AclIndex([]), isSchemasTopic };
+    this.#onlySuperUsers = { ...this.#rules, allowsWithoutAcl: false };
   }
 
-  of({ acls, zkMigration }: MetadataImage): AccessRules {
+  of(image: MetadataImage): AccessRules {
     // Missing or outdated ACLs would open resources that the ACLs in ZooKeeper protect (compare CVE-2024-27309).
-    if (isMetadataOnlyInZookeeper(zkMigration)) return this.#onlySuperUsers;
-    if (this.#last?.of !== acls)
-      this.#last = { of: acls, rules: { ...this.settings, acls: new AclIndex(acls.values()) } };
-    return this.#last.rules;
+    if (isMetadataOnlyInZookeeper(image.zkMigration)) return this.#onlySuperUsers;
+    if (image.acls !== this.#image.acls) this.#rules = { ...this.#rules, acls: new AclIndex(image.acls.values()) };
+    this.#image = image;
+    return this.#rules;
   }
 }

@@ -44,6 +44,7 @@ const rulesOf = (acls: readonly Acl[], allowsWithoutAcl = false) => ({
   acls: new AclIndex(acls),
   superUsers: ['User:root'],
   allowsWithoutAcl,
+  isSchemasTopic: () => false,
 });
 
 /** A reference implementation of the authorization rules in Kafka's documentation. */

@@ -12,6 +12,8 @@ export interface AccessRules {
   readonly superUsers: readonly string[];
   /** The value of `allow.everyone.if.no.acl.found`. */
   readonly allowsWithoutAcl: boolean;
+  /** Whether a schema registry has marked a topic as its own. */
+  readonly isSchemasTopic: (topic: string) => boolean;
 }
 
 /** The principal and client address of a request. */
@@ -55,6 +57,13 @@ function applies(acl: Acl, { principal, host }: Caller, operation: Acl['operatio
   return acl.permissionType === 'ALLOW' && IMPLIED_BY[operation]?.includes(acl.operation) === true;
 }
 
+/** Whether an ACL on the topic `*` would let a user read or change all schemas, regardless of the ACLs of their subjects. */
+function bypassesSubjects(acl: Acl, { operation, resourceType, resourceName }: Action, rules: AccessRules): boolean {
+  const isWildcard = acl.resourceName === '*' && acl.patternType === 'LITERAL';
+  if (!isWildcard || acl.permissionType !== 'ALLOW' || resourceType !== 'TOPIC') return false;
+  return operation !== 'DESCRIBE' && operation !== 'DESCRIBE_CONFIGS' && rules.isSchemasTopic(resourceName);
+}
+
 /**
  * Authorizes an action (KIP-801). Super users are always allowed. Otherwise a matching DENY ACL wins over a matching
  * ALLOW ACL.
@@ -63,7 +72,9 @@ export function decideAccess(rules: AccessRules, caller: Caller, action: Action)
   if (rules.superUsers.includes(caller.principal)) return { isAllowed: true, by: 'super.users' };
   const about = rules.acls.forResource(action.resourceType, action.resourceName);
   if (about.length === 0 && rules.allowsWithoutAcl) return { isAllowed: true, by: 'allow.everyone.if.no.acl.found' };
-  const applying = about.filter((acl) => applies(acl, caller, action.operation));
+  const applying = about.filter(
+    (acl) => applies(acl, caller, action.operation) && !bypassesSubjects(acl, action, rules),
+  );
   const by = applying.find(({ permissionType }) => permissionType === 'DENY') ?? applying[0];
   return { isAllowed: by?.permissionType === 'ALLOW', by: by ?? 'no ACL allows it' };
 }

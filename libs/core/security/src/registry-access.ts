@@ -19,5 +19,5 @@ export function registryRules(topic: string): AccessRules {
     operation,
     permissionType: 'ALLOW',
   }));
-  return { acls: new AclIndex(acls), superUsers: [], allowsWithoutAcl: false };
+  return { acls: new AclIndex(acls), superUsers: [], allowsWithoutAcl: false, isSchemasTopic: () => false };
 }

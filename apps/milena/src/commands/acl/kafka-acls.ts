@@ -1,6 +1,13 @@
 import { throwOnError, withCluster, type ClusterClient, type ClusterOptions } from '@milena/cli-runtime/kafka';
 import { createAcls, deleteAcls, describeAcls, describeConfigs } from '@milena/kafka-protocol';
-import { ALL_ACLS, configResourceTypeOnWire, numberedAcl, readAcl, type Acl } from '@milena/metadata';
+import {
+  ALL_ACLS,
+  configResourceTypeOnWire,
+  numberedAcl,
+  readAcl,
+  SCHEMAS_PROTECTED_KEY,
+  type Acl,
+} from '@milena/metadata';
 import { AclIndex, decideAccess, superUsersIn } from '@milena/security';
 import type { AclStore } from './acl-store';
 
@@ -18,7 +25,9 @@ export function withKafkaAcls<Value>(
       },
       delete: (acls) => deleteMatching(cluster, acls),
       async explain(checks) {
-        const rules = await rulesOf(cluster);
+        const topics = checks.flatMap((check) => (check.resourceType === 'TOPIC' ? [check.resourceName] : []));
+        const marked = await schemasTopicsAmong(cluster, [...new Set(topics)]);
+        const rules = { ...(await rulesOf(cluster)), isSchemasTopic: (topic: string) => marked.includes(topic) };
         return checks.map((check) => ({ operation: check.operation, ...decideAccess(rules, check, check) }));
       },
     }),
@@ -38,6 +47,23 @@ async function deleteMatching({ any }: ClusterClient, acls: readonly Acl[]): Pro
   const { filterResults } = await any.request(deleteAcls, { filters });
   for (const { errorCode, errorMessage } of filterResults) throwOnError('ACLs', errorCode, errorMessage);
   return filterResults.flatMap(({ matchingAcls }) => matchingAcls.map(readAcl));
+}
+
+/** The topics that a schema registry has marked as its own. A topic that is missing or hidden from the caller has no mark. */
+async function schemasTopicsAmong({ any }: ClusterClient, topics: readonly string[]): Promise<string[]> {
+  if (topics.length === 0) return [];
+  const resourceType = configResourceTypeOnWire.toWire('TOPIC');
+  const resources = topics.map((resourceName) => ({
+    resourceType,
+    resourceName,
+    configurationKeys: [SCHEMAS_PROTECTED_KEY],
+  }));
+  const { results } = await any.request(describeConfigs, { resources });
+  return results
+    .filter(({ configs }) =>
+      configs.some(({ name, value }) => name === SCHEMAS_PROTECTED_KEY && value?.trim().toLowerCase() === 'true'),
+    )
+    .map(({ resourceName }) => resourceName);
 }
 
 /** The cluster's ACLs, with the authorizer configs of the first unfenced broker. */

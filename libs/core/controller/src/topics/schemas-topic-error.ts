@@ -1,17 +1,15 @@
 import type { ServerConfig } from '@milena/config-schema';
-import type { MetadataImage } from '@milena/metadata';
+import { isProtectedSchemasTopic, SCHEMAS_PROTECTED_KEY as PROTECTED_KEY, type MetadataImage } from '@milena/metadata';
 import type { Failure } from '@milena/model';
 import { errorOf } from '../decision';
 
-/** The config with which a schema registry marks its topic (decision 104). */
-const PROTECTED_KEY = 'schema.registry.topic.protected';
 const VALIDATION_KEYS = ['confluent.key.schema.validation', 'confluent.value.schema.validation'];
 
 const isTrue = (value: string | null | undefined): boolean => value?.trim().toLowerCase() === 'true';
 
 /** The POLICY_VIOLATION for an action on a topic that a schema registry has protected; undefined for other topics. */
 export function protectedTopicError(image: MetadataImage, name: string, action: string): Failure | undefined {
-  if (!isTrue(image.configValue({ type: 'TOPIC', name }, PROTECTED_KEY))) return undefined;
+  if (!isProtectedSchemasTopic(image, name)) return undefined;
   return errorOf(
     'POLICY_VIOLATION',
     `Cannot ${action} topic '${name}', because the schema registry could lose schemas and issue their ids again. ` +

@@ -20,7 +20,7 @@ export const TOPIC_KEYS = {
     default: 'false',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Whether the controller rejects the deletion of the topic, new partitions, and configs that can lose records. The schema registry sets it to true on its topic, unless the topic sets it already.',
+    doc: 'Whether the controller rejects the deletion of the topic, new partitions, and configs that can lose records. An ALLOW ACL on the topic `*` then allows only DESCRIBE and DESCRIBE_CONFIGS. The schema registry sets it to true on its topic, unless the topic sets it already.',
     differs: 'Not a Kafka config. DescribeConfigs of a topic lists it only if the topic sets it.',
   },
   'cleanup.policy': {

@@ -49,7 +49,7 @@ export function describeTransaction(
 function visibleTo(viewer: Plain<ListTransactionsRequest>['viewer'], image: MetadataImage): (id: string) => boolean {
   if (viewer === undefined) return () => true;
   const acls = new AclIndex(image.acls.filter(({ resourceType }) => resourceType === 'TRANSACTIONAL_ID').values());
-  const rules = { acls, superUsers: [], allowsWithoutAcl: viewer.allowsWithoutAcl };
+  const rules = { acls, superUsers: [], allowsWithoutAcl: viewer.allowsWithoutAcl, isSchemasTopic: () => false };
   return (resourceName) =>
     decideAccess(rules, viewer, { operation: 'DESCRIBE', resourceType: 'TRANSACTIONAL_ID', resourceName }).isAllowed;
 }

@@ -30,7 +30,7 @@ export async function explainAccess(
   const { brokerId, enabled, ...configs } = found.value;
   return success({
     decision: enabled
-      ? decisionMessage(decideAccess({ acls: rules.acls, ...configs }, action.value, action.value))
+      ? decisionMessage(decideAccess({ ...rules, ...configs }, action.value, action.value))
       : { allowed: true, cause: AccessCause.NO_AUTHORIZER },
     brokerId,
     gatewayDecision: decisionMessage(decideAccess(rules, action.value, action.value)),

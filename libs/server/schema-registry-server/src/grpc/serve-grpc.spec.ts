@@ -30,7 +30,7 @@ function start(fixture = new RegistryFixture(), options: Parameters<RegistryFixt
 it('shows and changes nothing through any method for a caller without ACLs', async () => {
   const { fixture, register } = start();
   await register('a', {});
-  const rules = { acls: new AclIndex([]), superUsers: [], allowsWithoutAcl: false };
+  const rules = { acls: new AclIndex([]), superUsers: [], allowsWithoutAcl: false, isSchemasTopic: () => false };
   const caller = { principal: ALICE.principal, host: '10.0.0.1' };
   const { call } = start(fixture, { access: (_, api) => success(new Access({ rules, caller, api, audit() {} })) });
   const name = 'subjects/a';

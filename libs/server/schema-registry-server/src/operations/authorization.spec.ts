@@ -26,7 +26,7 @@ async function asAlice(...grants: (readonly [Operation, subject?: string])[]) {
       permissionType: 'ALLOW',
     })),
   );
-  const rules = { acls, superUsers: [], allowsWithoutAcl: false };
+  const rules = { acls, superUsers: [], allowsWithoutAcl: false, isSchemasTopic: () => false };
   const denials: unknown[] = [];
   const { call } = fixture.start({
     access: ({ principal }, api) =>

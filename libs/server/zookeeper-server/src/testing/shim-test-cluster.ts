@@ -158,8 +158,15 @@ export class ShimTestCluster {
           readIndex: offset(this.zxid),
         });
       case attachZookeeperSessionRpc.method: {
-        const { records, respond } = decideAttach(image.znodes, attachZookeeperSessionRpc.decodeRequest(bytes), this.zxid);
-        return this.#carryOut(attachZookeeperSessionRpc, { records, respond: (baseOffset) => ({ ...respond(baseOffset), hasAuthorizer: this.hasAuthorizer }) });
+        const { records, respond } = decideAttach(
+          image.znodes,
+          attachZookeeperSessionRpc.decodeRequest(bytes),
+          this.zxid,
+        );
+        return this.#carryOut(attachZookeeperSessionRpc, {
+          records,
+          respond: (baseOffset) => ({ ...respond(baseOffset), hasAuthorizer: this.hasAuthorizer }),
+        });
       }
       case writeZnodesRpc.method: {
         const request = writeZnodesRpc.decodeRequest(bytes);
