@@ -1126,7 +1126,7 @@ export type RestoreRecordsRequest = Message<"milena.broker.v1.RestoreRecordsRequ
   expectedOffset: bigint;
 
   /**
-   * Whether to remove the sequence numbers from the batches, because the topic is restored under another name.
+   * Whether the batches must leave no producer state, because the topic is restored with a new id.
    *
    * @generated from field: bool clear_sequences = 7;
    */
