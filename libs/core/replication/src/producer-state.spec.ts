@@ -66,10 +66,9 @@ describe('producer state', () => {
   it.each<[string, (state: ProducerState) => unknown, boolean]>([
     ['an expiry that finds no idle producer', (state) => state.expire(TS, 1), false],
     ['an expiry', (state) => state.expire(timestampMs(TS + 1), 1), true],
-    ['an eviction', (state) => produce(state, { sequence: 0, id: 2 }), true],
     ['a restore', (state) => state.restore([]), true],
   ])('reports whether it may have forgotten a producer after %s', (_name, change, mayHaveDropped) => {
-    const state = new ProducerState(undefined, 1);
+    const state = new ProducerState();
     produce(state, { sequence: 0, id: 1 });
     change(state);
     expect(state.mayHaveDropped).toBe(mayHaveDropped);
@@ -193,12 +192,6 @@ describe('producer state', () => {
     expect([...state.entries()].map((entry) => entry.producerId)).toEqual([2]);
   });
 
-  it('retains a bounded number of producers, the most recently active ones', () => {
-    const state = new ProducerState(undefined, 2);
-    produce(state, { sequence: 0, id: 1 }, { sequence: 0, id: 2 }, { sequence: 1, id: 1 }, { sequence: 0, id: 3 });
-    expect([...state.entries()].map((entry) => entry.producerId)).toEqual([1, 3]);
-  });
-
   it('restores producers from a snapshot', () => {
     const state = new ProducerState();
     const batch = { lastSequence: 9, lastOffset: offset(50), offsetDelta: 4, timestamp: TS };
@@ -234,13 +227,6 @@ describe('producer state with transactions', () => {
     for (const [base, id] of [1, 2, 1].entries()) state.update(transactional({ sequence: base, id, base: 10 + base }));
     restored.restore(state.entries());
     expect(restored.transactions.firstUndecided).toBe(10);
-  });
-
-  it('does not evict a producer with an open transaction', () => {
-    const state = new ProducerState(undefined, 2);
-    state.update(transactional({ sequence: 0, id: 1 }));
-    produce(state, { sequence: 0, id: 2 }, { sequence: 0, id: 3 });
-    expect([...state.entries()].map((entry) => entry.producerId)).toEqual([1, 3]);
   });
 });
 

@@ -24,6 +24,8 @@ const SEQUENCE_MAX = 0x7fffffff;
 const NO_SEQUENCE = -1;
 /** A batch that is this many offsets behind its producer's newest one may share its sequences with a future batch. */
 const WRAP_DISTANCE = 2 ** 30;
+/** Up to this many producers, the periodic expiry is soon enough. */
+const EARLY_EXPIRY_SIZE_MIN = 100_000;
 
 /** Sequence numbers and offsets of one appended batch. `offsetDelta` is its record count minus one. */
 export interface ProducerBatch {
@@ -65,7 +67,8 @@ export const ALL_EPOCHS_MIRRORED = 2 ** 31;
 
 /**
  * The coordinator epoch of a mirrored transaction, which no coordinator of this cluster knows, and of the marker that
- * aborts it. It marks the transaction in producer snapshots too, without a change of their format.
+ * aborts it. It marks the transaction in producer snapshots too, without a change of their format. Such a marker removes
+ * its producer's state, so the transactions of a restored topic have this epoch as well (decision 99).
  */
 export const MIRROR_COORDINATOR_EPOCH = -2;
 
@@ -90,8 +93,8 @@ export function firstSequence({ lastSequence, offsetDelta }: ProducerBatch): num
 /**
  * The idempotent and transactional producer state of one partition (KIP-98; Kafka's ProducerStateManager): each
  * producer's last batches and open transaction. `check` validates a batch before the leader appends it; `update`
- * and `endTransaction` apply batches that are in the log. Beyond `producersMax` producers, the least recently active
- * one without an open transaction is evicted as if it had expired.
+ * and `endTransaction` apply batches that are in the log. A producer stays until it expires, because the retry of a
+ * forgotten one would be appended again. The leader bounds their number by rejecting new producers.
  *
  * The producer of a mirrored batch has an entry only while its transaction is open. Its id comes from another cluster,
  * so its sequence numbers and epochs must not apply to a local producer with the same id.
@@ -101,19 +104,23 @@ export class ProducerState {
   readonly #producers = new Map<ProducerId, ProducerEntry>();
   readonly transactions = new OpenTransactions();
   #mayHaveDropped = false;
+  /** The number of producers after the last expiry or restore. */
+  #settledSize = 0;
   /** The leader epoch of the newest batch with a producer id, and the offset of the first such batch in that epoch. */
   #leadership = { epoch: NO_EPOCH, firstOffset: NO_OFFSET };
 
-  constructor(
-    public mirrored: MirroredEpochs = { firstLocalEpoch: undefined },
-    private readonly producersMax = 100_000,
-  ) {}
+  constructor(public mirrored: MirroredEpochs = { firstLocalEpoch: undefined }) {}
 
   get size(): number {
     return this.#producers.size;
   }
 
-  /** Whether a producer may have been dropped: by expiry, by eviction, or because the state was restored. */
+  /** Whether the producers are many, and have doubled since the last `expire`, which then takes constant time for each new one. */
+  get isExpiryDue(): boolean {
+    return this.#producers.size > Math.max(EARLY_EXPIRY_SIZE_MIN, 2 * this.#settledSize);
+  }
+
+  /** Whether a producer may have been dropped: by expiry, or because the state was restored. */
   get mayHaveDropped(): boolean {
     return this.#mayHaveDropped;
   }
@@ -261,6 +268,7 @@ export class ProducerState {
       if (idle) this.#producers.delete(entry.producerId);
     }
     this.#mayHaveDropped ||= this.#producers.size < before;
+    this.#settledSize = this.#producers.size;
     return before - this.#producers.size;
   }
 
@@ -271,6 +279,7 @@ export class ProducerState {
     this.#producers.clear();
     this.transactions.clear();
     for (const entry of entries) this.#put(entry);
+    this.#settledSize = this.#producers.size;
     const open = [...this.#producers.values()].filter((entry) => entry.currentTxnFirstOffset !== NO_OFFSET);
     open.sort((left, right) => left.currentTxnFirstOffset - right.currentTxnFirstOffset);
     for (const { producerId, currentTxnFirstOffset } of open)
@@ -285,13 +294,6 @@ export class ProducerState {
   #put(entry: ProducerEntry): void {
     this.#producers.delete(entry.producerId);
     this.#producers.set(entry.producerId, entry);
-    if (this.#producers.size <= this.producersMax) return;
-    for (const { producerId, currentTxnFirstOffset } of this.#producers.values()) {
-      if (currentTxnFirstOffset !== NO_OFFSET) continue;
-      this.#producers.delete(producerId);
-      this.#mayHaveDropped = true;
-      return;
-    }
   }
 }
 

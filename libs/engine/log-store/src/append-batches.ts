@@ -10,6 +10,7 @@ import {
 } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import type { BatchHeader } from '@milena/record-batch';
+import { expireProducersEarly } from './expire-producers-early';
 import { updateProducerState, type LoggedBatch } from './logged-batch';
 import { setLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
@@ -52,6 +53,7 @@ export function appendAsLeader(
 
 /** Implements `PartitionLog.appendAsFollower`: appends batches with the offsets that the leader assigned. */
 export function appendAsFollower(log: LogState, batches: Buffer): Result<LogAppend> {
+  expireProducersEarly(log.producers, log);
   const placed = placeFollowerBatches(batches);
   if (!placed.ok) return placed;
   const first = placed.value.headers[0];

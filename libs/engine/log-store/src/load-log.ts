@@ -460,7 +460,8 @@ class LogLoader {
     );
     const segments = this.#segments;
     const purgeMarker = new OffsetMarker(this.options, 'purged', disk.list(dir));
-    const log = { purgeMarker, firstDirtyOffset: this.options.firstDirtyOffset ?? ZERO_OFFSET };
+    const { config, firstDirtyOffset = ZERO_OFFSET } = this.options;
+    const log = { purgeMarker, firstDirtyOffset, config, options: this.options };
     const rebuild = { producers, snapshots, segments, localStart, unindexed, log };
     const staleState = StaleStateMarker.read(disk, dir);
     // The scrubber repairs these at once. A consumer that waits for a skipped marker would never read and report it.

@@ -200,6 +200,10 @@ export class PartitionLog {
     return this.log.producers.entries();
   }
 
+  get producerCount(): number {
+    return this.log.producers.size;
+  }
+
   producer(producerId: ProducerId): ProducerEntry | undefined {
     return this.log.producers.entry(producerId);
   }

@@ -2,6 +2,7 @@ import { MalformedInput } from '@milena/bytes';
 import { maxOffset, NO_PRODUCER_ID, type Offset } from '@milena/model';
 import { verifyCrc } from '@milena/record-batch';
 import type { ProducerState } from '@milena/replication';
+import { expireProducersEarly, type ProducerExpiry } from './expire-producers-early';
 import type { LogState } from './log-state';
 import { loggedBatch, updateProducerState } from './logged-batch';
 import type { BatchBoundary } from './segments/batch-boundary';
@@ -22,7 +23,7 @@ export interface ProducerRebuild {
   /** Segments whose transaction index must be rebuilt, in ascending order. */
   readonly unindexed?: readonly LogSegment[];
   /** Compaction may have removed transaction markers below the purge offset and the first dirty offset of this log. */
-  readonly log: Pick<LogState, 'purgeMarker' | 'firstDirtyOffset'>;
+  readonly log: Pick<LogState, 'purgeMarker' | 'firstDirtyOffset'> & ProducerExpiry;
   /** The batch boundary at which the replay ends, because the log is about to be truncated there. Default: the log end. */
   readonly upTo?: BatchBoundary & { readonly segment: LogSegment };
 }
@@ -56,6 +57,7 @@ export function* replayProducers(rebuild: ProducerRebuild): ReadSteps<ReadonlySe
       const start = position;
       const { batches, next, hasSkipped } = yield* readStep(() => readBatches(range, start));
       for (const batch of batches) updateProducerState(producers, batch, indexed);
+      expireProducersEarly(producers, log);
       if (hasSkipped) corrupt.add(segment);
       position = next;
     }

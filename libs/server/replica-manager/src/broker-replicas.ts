@@ -37,6 +37,7 @@ import { appendToPartitions, type AppendContext } from './produce/append-to-part
 import { ProduceDecompression } from './produce/produce-decompression';
 import { ProducePurgatory } from './produce/produce-purgatory';
 import type { SubjectIds } from './produce/schema-check';
+import { ProducerLimit } from './produce/producer-limit';
 import { SchemaValidator } from './produce/schema-validator';
 import { UnreplicatedWrites } from './produce/unreplicated-writes';
 import { writeMarkers } from './produce/write-markers';
@@ -251,8 +252,12 @@ export class BrokerReplicas implements ReplicaManager {
       if (isReconfigured) throttles.configure(layeredServerConfig(serverConfigLayers(image, config)));
       throttles.apply(image);
     }
-    if (isReconfigured) this.#cordon(image);
-    if (isReconfigured) this.#decompression.configure(layeredServerConfig(serverConfigLayers(image, config)));
+    if (isReconfigured) {
+      const server = layeredServerConfig(serverConfigLayers(image, config));
+      this.#cordon(image);
+      this.#decompression.configure(server);
+      this.#appendContext.producerLimit.producersMax = server.number('producer.ids.max');
+    }
     yield* this.#assignment.apply(delta, image);
     this.#pendingDeletions.changed('metadata');
     if (!this.#hasMetadata) this.#moves.resume(this.directories);
@@ -374,6 +379,7 @@ export class BrokerReplicas implements ReplicaManager {
       tracer,
       hosted: this.#hosted,
       order: new AppendOrder(),
+      producerLimit: new ProducerLimit(this.#hosted, meter),
       pendingAcks: this.#pendingAcks,
       unreplicatedWrites: this.unreplicatedWrites,
       traffic: this.#traffic,

@@ -3,6 +3,7 @@ import type { BatchHeader } from '@milena/record-batch';
 import { ProducerState } from '@milena/replication';
 import { reportCorruption } from '../disk-reads/run-read';
 import type { LogState } from '../log-state';
+import { expireProducersEarly } from '../expire-producers-early';
 import { applyToProducerState, loggedBatch } from '../logged-batch';
 import { scanHeaders } from '../segments/batch-scan';
 import type { LogSegment } from '../segments/log-segment';
@@ -120,12 +121,13 @@ class SegmentReplay {
   }
 
   #apply(header: BatchHeader, readBatch: () => Buffer): void {
-    const { producers, request, from } = this.replay;
+    const { log, producers, request, from } = this.replay;
     // The read comes first, because a miss of the cache aborts the call.
     const batch = header.baseOffset < from ? undefined : loggedBatch(header, readBatch);
     this.#next = { position: this.#next.position + header.sizeInBytes, offset: header.nextOffset };
     if (batch === undefined) return;
     const aborted = applyToProducerState(producers, batch);
+    expireProducersEarly(producers, log);
     if (aborted !== undefined) this.#aborted.push(aborted);
     // This drops the ended transactions below the high watermark, which would otherwise pile up.
     if (header.isControl && header.lastOffset < request.highWatermark)

@@ -1,6 +1,7 @@
 import { NO_OFFSET, type Offset } from '@milena/model';
 import { ProducerState, type ProducerEntry } from '@milena/replication';
 import { CorruptBatch } from '../disk-reads/read-verified';
+import { expireProducersEarly } from '../expire-producers-early';
 import { ScanInterrupted, SegmentReader, type Pause } from '../integrity/segment-reader';
 import { walkSegment } from '../integrity/walk-segment';
 import type { LogState } from '../log-state';
@@ -33,6 +34,7 @@ export async function producersAt(log: LogState, at: Offset, isOpen: () => boole
         producers,
         loggedBatch(part.header, () => part.bytes),
       );
+      expireProducersEarly(producers, log);
       // This drops the ended transactions, which would otherwise pile up.
       if (part.header.isControl) producers.transactions.lastStableOffset(at);
     }

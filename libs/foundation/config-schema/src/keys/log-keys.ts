@@ -300,4 +300,13 @@ export const LOG_KEYS = {
     update: 'cluster-wide',
     doc: 'Time in milliseconds after which a partition discards the state (producer ID and sequence numbers) of an idempotent producer, counted from the timestamp of its last batch. A producer with an open transaction does not expire.',
   },
+  'producer.ids.max': {
+    type: 'int',
+    default: '1000000',
+    min: 0,
+    scope: 'broker',
+    update: 'cluster-wide',
+    differs: 'Not a Kafka config. Kafka accepts new producers until it runs out of memory.',
+    doc: 'Number of idempotent producers, summed over all replicas of a broker, from which a partition that knows 100,000 producers rejects new ones with POLICY_VIOLATION. A producer counts until it expires (producer.id.expiration.ms).',
+  },
 } as const satisfies KeyTable;

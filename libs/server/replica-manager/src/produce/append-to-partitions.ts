@@ -17,6 +17,7 @@ import type { AppendOutcome, AppendRequest, RequiredAcks } from './append-reques
 import { PendingAppend } from './pending-append';
 import { prepareEntries, type EntriesContext } from './prepare-entries';
 import type { AckWait, ProducePurgatory } from './produce-purgatory';
+import type { ProducerLimit } from './producer-limit';
 import type { SchemaValidator } from './schema-validator';
 import type { UnreplicatedWrites } from './unreplicated-writes';
 
@@ -25,6 +26,7 @@ export interface AppendContext extends EntriesContext {
   readonly hosted: HostedPartitions;
   readonly order: AppendOrder;
   readonly pendingAcks: ProducePurgatory;
+  readonly producerLimit: ProducerLimit;
   readonly schemaValidator: SchemaValidator;
   readonly unreplicatedWrites: UnreplicatedWrites;
   readonly traffic: BrokerTraffic;
@@ -116,7 +118,9 @@ function appendEntry(
   const unavailable = unavailability(context, request.acks, { partition, state, bytes: entry.batches.length });
   if (unavailable === undefined && verificationError !== undefined)
     return failedOutcome(topicPartition, verificationError);
-  const appended = unavailable ?? (batch.ok ? appendBatch(partition, batch.value, append, request) : batch);
+  const rejected =
+    unavailable ?? (batch.ok ? context.producerLimit.rejection(partition, batch.value.header.producerId) : undefined);
+  const appended = rejected ?? (batch.ok ? appendBatch(partition, batch.value, append, request) : batch);
   if (!appended.ok) return rejectedByLeader(partition, appended.error);
   const { firstOffset, lastOffset, isDuplicate } = appended.value;
   if (isDuplicate) traffic.produced(topicPartition.topic, 0, 0);
