@@ -93,15 +93,18 @@ async function readRecords({ cluster, name }: Topic): Promise<TopicRecord[]> {
 /** Returns what was written to a topic before its deletion, and how much of that is known to have been uploaded. */
 async function deleteUnderLoad(topic: Topic, writer: Writer, pointEnds: number[]) {
   const uploadedEnds = (await remoteEnds(topic)).map((end, index) => Math.max(end, pointEnds[index]!));
-  await topic.cluster.operator.milena(['topic', 'delete', topic.name]);
-  return { uploadedEnds, deleted: await writer.stop() };
+  const { cluster, agent, name } = topic;
+  const described = await cluster.callGateway('TopicService/GetTopic', agent, { name: `topics/${name}` });
+  await cluster.operator.milena(['topic', 'delete', name]);
+  return { topicId: described.topic!.uid!, uploadedEnds, deleted: await writer.stop() };
 }
 
 /** Returns what was written to a topic since its restore began, what it has afterwards, and how long the command took. */
-async function restoreUnderLoad(topic: Topic) {
+async function restoreUnderLoad(topic: Topic, topicId: string) {
   const writer = startWriter(topic, 'new');
   const startedAt = Date.now();
-  await topic.cluster.operator.milena(['topic', 'restore', topic.name]);
+  // Earlier runs of this event have deleted topics with the same name.
+  await topic.cluster.operator.milena(['topic', 'restore', topic.name, `--topic-id=${topicId}`]);
   const restoreMs = Date.now() - startedAt;
   await untilWritten(topic, writer);
   return { restoreMs, appended: await writer.stop(), read: await readRecords(topic) };
@@ -123,8 +126,8 @@ export async function restoreTopics({ cluster, note }: Running<'restore-topics'>
   await operator.milena(['backup', 'create', '--wait']);
   await sleepSeconds(WRITE_SECONDS);
   for (const [index, topic] of topics.entries()) {
-    const before = await deleteUnderLoad(topic, topic.writer, pointEnds[index]!);
-    const after = await restoreUnderLoad(topic);
+    const { topicId, ...before } = await deleteUnderLoad(topic, topic.writer, pointEnds[index]!);
+    const after = await restoreUnderLoad(topic, topicId);
     const { findings, restoredCount } = checkRestoredTopic({ ...topic, ...before, ...after });
     expect(findings.length === 0, findings.map(({ message }) => message).join('\n'));
     note(`${topic.name}: restored ${restoredCount} of ${before.deleted.length} records in ${after.restoreMs} ms`);

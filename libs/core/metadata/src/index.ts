@@ -99,6 +99,7 @@ export {
   remoteStorageOnWire,
   type RemoteLogRecord,
   type RemoteStorageState,
+  type TopicDefinition,
 } from './records/remote-log-record-types';
 export { isTieredTopic } from './remote-log/is-tiered-topic';
 export { storeGeneration } from './remote-log/store-generation';

@@ -250,6 +250,11 @@ export class MetadataImage {
     return this.#contents.remoteTombstones;
   }
 
+  /** The last definitions of the deleted topics by id, until a recovery point has them. */
+  get deletedDefinitions(): RemoteLogParts['deletedDefinitions'] {
+    return this.#contents.deletedDefinitions;
+  }
+
   /** The restore from a backup that is in progress or complete; undefined if the cluster was not restored. */
   get restore(): RestoreState | undefined {
     return this.#contents.restore;

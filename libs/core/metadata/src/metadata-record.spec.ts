@@ -171,6 +171,12 @@ const LOG: readonly MetadataRecord[] = [
     manifest: 'name',
   },
   { type: 'RemoteTombstoneRecord', topicId: id, name: 'deleted' },
+  {
+    type: 'RemoteTombstoneRecord',
+    topicId: id,
+    name: 'deleted',
+    definition: { partitionCount: 4, replicationFactor: 2, configs: { 'retention.ms': '-1' }, begunPoint: 2 ** 40 },
+  },
   { type: 'RemoveRemoteTombstoneRecord', topicId: id },
   {
     type: 'MirrorLinkRecord',

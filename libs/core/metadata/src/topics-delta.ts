@@ -92,13 +92,15 @@ export class TopicsDelta {
     }
   }
 
-  /** Removes a topic and returns its name. */
-  removeTopic(topicId: Uuid): string {
+  /** Removes a topic and returns its name and size. */
+  removeTopic(topicId: Uuid): { name: string; partitionCount: number; replicationFactor: number } {
     const topic = this.#edit.topic(topicId);
+    const { name, count: partitionCount } = topic;
+    const { replicas = [], removingReplicas = [] } = this.#edit.partition(topic, 0) ?? {};
     this.#edit.removeTopic(topic);
     this.changed.delete(topicId);
-    if (this.#tracks && this.#base.byId(topicId) !== undefined) this.deleted.set(topicId, topic.name);
-    return topic.name;
+    if (this.#tracks && this.#base.byId(topicId) !== undefined) this.deleted.set(topicId, name);
+    return { name, partitionCount, replicationFactor: replicas.length - removingReplicas.length };
   }
 
   #selectedTopics(name: string | undefined): Iterable<TopicEntry> {

@@ -8,4 +8,4 @@ export {
   type PartitionBackup,
 } from './partition-backup';
 export { expiredPoints, isPointOverdue, parsePointName, pointName, pointRank } from './point-names';
-export { RESTORING_KEY, topicProtection } from './protection';
+export { RESTORING_KEY, RETENTION_PAUSED_KEY, topicProtection } from './protection';

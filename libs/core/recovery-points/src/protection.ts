@@ -10,6 +10,9 @@ import {
 /** The config with which a restore creates a compacted topic, until all its records are restored. */
 export const RESTORING_KEY = 'remote.log.restore.in.progress';
 
+/** The config with which a restore creates a topic whose retention would at once delete restored records. */
+export const RETENTION_PAUSED_KEY = 'remote.log.restore.retention.paused';
+
 /**
  * How a recovery point has the records of a topic.
  * - `tiered`: in the remote logs. `compacted`: in backup segments.

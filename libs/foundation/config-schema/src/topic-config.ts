@@ -89,6 +89,7 @@ export function isKafkaTopicKey(key: string): boolean {
     REASSIGNMENT_THROTTLE_KEY,
     'remote.upload.interval.ms',
     'remote.log.restore.in.progress',
+    'remote.log.restore.retention.paused',
     'schema.registry.topic.protected',
   ];
   return !ownKeys.includes(key) && !(key in TOPIC_SCHEMA_VALIDATION_KEYS);

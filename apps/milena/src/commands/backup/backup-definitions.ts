@@ -49,6 +49,7 @@ export function addTopicRestore(topic: MilenaCommand): void {
     )
     .argument('<topic>', 'Name of the topic in the backup', resourceId('topics'))
     .option('--as <name>', 'Name of the restored topic (default: its own)', resourceId('topics'))
+    .option('--topic-id <id>', 'Id of the topic, if the backup has several deleted topics with this name')
     .action(async (name: string, options: RestoreTopicOptions) => (await restores()).restoreTopic(name, options));
   addRestoreOptions(restore);
 }

@@ -35,6 +35,7 @@ export interface RestoreOptions extends CommonOptions {
 
 export interface RestoreTopicOptions extends CommonOptions {
   readonly as?: string;
+  readonly topicId?: string;
 }
 
 export interface VerifyOptions extends GatewayOptions {
@@ -67,8 +68,8 @@ export function restoreCluster(options: RestoreOptions): Promise<void> {
 
 /** `milena topic restore`. */
 export function restoreTopic(topic: string, options: RestoreTopicOptions): Promise<void> {
-  const { as } = options;
-  const names = { name: `topics/${topic}`, newName: as === undefined ? '' : `topics/${as}` };
+  const { as, topicId = '' } = options;
+  const names = { name: `topics/${topic}`, topicId, newName: as === undefined ? '' : `topics/${as}` };
   return printReport(options, {
     start: (client) => client.restoreTopic({ ...commonFields(options), ...names }),
     summaryLines: (summary) => [

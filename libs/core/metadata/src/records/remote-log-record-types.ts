@@ -56,11 +56,28 @@ export interface RemoteStorageRecord extends RemoteStorageState {
   readonly type: 'RemoteStorageRecord';
 }
 
+/** Bounds the definitions of deleted topics while no recovery point completes. */
+const DEFINITIONS_MAX = 10_000;
+
+/** What an administrator has chosen for a topic. */
+export interface TopicDefinition {
+  readonly partitionCount: number;
+  readonly replicationFactor: number;
+  readonly configs: Readonly<Record<string, string>>;
+}
+
+interface DeletedDefinition extends TopicDefinition {
+  /** The last recovery point that had begun before the deletion. The next one has this definition. */
+  readonly begunPoint: number;
+}
+
 /** A deleted topic that may still have objects. Only in snapshots: in the log, a RemoveTopicRecord implies it. */
 export interface RemoteTombstoneRecord {
   readonly type: 'RemoteTombstoneRecord';
   readonly topicId: Uuid;
   readonly name: string;
+  /** If set, the record is an entry of `deletedDefinitions` instead. Earlier versions would stop at a new record type. */
+  readonly definition?: DeletedDefinition;
 }
 
 /** Removes the tombstone of a deleted topic whose objects have been deleted. */
@@ -78,6 +95,8 @@ export interface RemoteLogParts {
   remoteLogs: Map<Uuid, Map<number, RemoteLogState>>;
   /** The names of deleted topics by id. */
   remoteTombstones: Map<Uuid, string>;
+  /** The last definitions of deleted topics by id, until a recovery point has them. */
+  deletedDefinitions: Map<Uuid, { readonly name: string; readonly definition: DeletedDefinition }>;
 }
 
 export interface RemoteLogDraft extends RemoteLogParts {
@@ -158,6 +177,7 @@ function takeOver(draft: RemoteLogDraft, generations: number): void {
   );
   for (const [topicId, ofTopic] of draft.remoteLogs) draft.changedRemoteLogs.set(topicId, new Set(ofTopic.keys()));
   draft.remoteTombstones = Map();
+  draft.deletedDefinitions = Map();
 }
 
 export const REMOTE_LOG_RECORD_TYPES: RecordTypes<AnyRemoteLogRecord, RemoteLogDraft> = {
@@ -198,6 +218,11 @@ export const REMOTE_LOG_RECORD_TYPES: RecordTypes<AnyRemoteLogRecord, RemoteLogD
     replay: (draft, { type: _type, ...state }) => {
       const generations = state.generation - (draft.remoteStorage?.generation ?? Infinity);
       if (generations > 0) takeOver(draft, generations);
+      const complete = state.recoveryPoints?.complete ?? 0;
+      if (complete !== draft.remoteStorage?.recoveryPoints?.complete && !draft.deletedDefinitions.isEmpty())
+        draft.deletedDefinitions = draft.deletedDefinitions.filter(
+          ({ definition }) => definition.begunPoint >= complete,
+        );
       draft.remoteStorage = state;
     },
   },
@@ -205,11 +230,22 @@ export const REMOTE_LOG_RECORD_TYPES: RecordTypes<AnyRemoteLogRecord, RemoteLogD
     id: 109,
     message: recordMessage(
       RemoteTombstoneRecordSchema,
-      ({ topicId, name }: RemoteTombstoneRecord) => ({ topicId, name }),
-      ({ topicId, name }) => ({ type: 'RemoteTombstoneRecord', topicId, name }),
+      ({ topicId, name, definition }: RemoteTombstoneRecord) => ({
+        topicId,
+        name,
+        ...(definition && { definition: { ...definition, begunPoint: BigInt(definition.begunPoint) } }),
+      }),
+      ({ topicId, name, definition }) => {
+        const tombstone = { type: 'RemoteTombstoneRecord', topicId, name } as const;
+        if (definition === undefined) return tombstone;
+        const { partitionCount, replicationFactor, configs } = definition;
+        const begunPoint = longFromWire(definition.begunPoint);
+        return { ...tombstone, definition: { partitionCount, replicationFactor, configs: { ...configs }, begunPoint } };
+      },
     ),
-    replay: (draft, { topicId, name }) => {
-      draft.remoteTombstones = draft.remoteTombstones.set(topicId, name);
+    replay: (draft, { topicId, name, definition }) => {
+      if (definition === undefined) draft.remoteTombstones = draft.remoteTombstones.set(topicId, name);
+      else draft.deletedDefinitions = draft.deletedDefinitions.set(topicId, { name, definition });
     },
   },
   RemoveRemoteTombstoneRecord: {
@@ -246,7 +282,26 @@ export const REMOTE_LOG_PARTS: PartTable<RemoteLogParts, AnyRemoteLogRecord> = {
         yield { type: 'RemoteTombstoneRecord', topicId, name };
     },
   },
+  deletedDefinitions: {
+    empty: Map(),
+    *snapshot(definitions) {
+      for (const [topicId, deleted] of sortedBy(definitions, ([id]) => id))
+        yield { type: 'RemoteTombstoneRecord', topicId, ...deleted };
+    },
+  },
 };
+
+/** Retains the definition of a deleted topic for the next recovery point, if the cluster makes points. */
+export function retainDefinition(
+  draft: RemoteLogDraft,
+  { id, name }: { readonly id: Uuid; readonly name: string },
+  { configs, ...size }: Omit<TopicDefinition, 'configs'> & { readonly configs: Map<string, string> | undefined },
+): void {
+  const begunPoint = draft.remoteStorage?.recoveryPoints?.begun;
+  if (begunPoint === undefined || draft.deletedDefinitions.size >= DEFINITIONS_MAX) return;
+  const definition = { ...size, configs: Object.fromEntries(sortedBy(configs ?? [], ([key]) => key)), begunPoint };
+  draft.deletedDefinitions = draft.deletedDefinitions.set(id, { name, definition });
+}
 
 /** Replaces the remote logs of a deleted topic with a tombstone, if it has any. */
 export function removeRemoteLogs(draft: RemoteLogDraft, topic: { readonly id: Uuid; readonly name: string }): void {

@@ -29,7 +29,7 @@ import type { ConfigDraft } from './config-record-types';
 import { removeMirrorTopic, type MirrorDraft } from './mirror-record-types';
 import type { ProducerParts } from './producer-record-types';
 import type { PartTable, RecordTypes } from './record-type';
-import { removeRemoteLogs, type RemoteLogDraft } from './remote-log-record-types';
+import { removeRemoteLogs, retainDefinition, type RemoteLogDraft } from './remote-log-record-types';
 import { sortedBy } from './sorted-by';
 
 export interface TopicParts {
@@ -164,8 +164,9 @@ export const TOPIC_RECORD_TYPES: RecordTypes<AnyTopicRecord, TopicDraft> = {
       ({ topicId }) => ({ type: 'RemoveTopicRecord', topicId }),
     ),
     replay: (draft, { topicId }) => {
-      const name = draft.topics.removeTopic(topicId);
+      const { name, ...size } = draft.topics.removeTopic(topicId);
       const key = configResourceKey({ type: 'TOPIC', name });
+      retainDefinition(draft, { id: topicId, name }, { ...size, configs: draft.configs.get(key)?.entries });
       draft.configs = draft.configs.delete(key);
       draft.changedConfigs.delete(key);
       removeRemoteLogs(draft, { id: topicId, name });

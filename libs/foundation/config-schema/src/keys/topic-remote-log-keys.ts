@@ -56,6 +56,13 @@ export const TOPIC_REMOTE_LOG_KEYS = {
     doc: 'Whether a restore is filling this compacted topic. Clients get a retriable error meanwhile. The restore sets and removes the config.',
     differs: 'Not a Kafka config. DescribeConfigs of a topic lists it only if the topic sets it.',
   },
+  'remote.log.restore.retention.paused': {
+    ...TOPIC,
+    type: 'boolean',
+    default: 'false',
+    doc: 'Whether retention.ms and retention.bytes delete nothing of this topic. A restore sets the config if they would at once delete restored records. Delete it to resume retention.',
+    differs: 'Not a Kafka config. DescribeConfigs of a topic lists it only if the topic sets it.',
+  },
   'remote.storage.enable': {
     ...TOPIC,
     type: 'boolean',

@@ -72,7 +72,7 @@ export class BackupFixture extends TieredFixture {
   startRestore(options: RestoreOptions): { readonly runId: string } {
     const { restores } = this.backup();
     const flags = { validateOnly: false, takeOver: false, allowDataLoss: false, unlimitedRetention: false };
-    const scope = { asOfMs: 0, topic: '', newTopic: '', verify: false, checksums: false };
+    const scope = { asOfMs: 0, topic: '', topicId: '', newTopic: '', verify: false, checksums: false };
     const started = restores.start({
       principal: 'User:admin',
       remoteAddress: '127.0.0.1:1',

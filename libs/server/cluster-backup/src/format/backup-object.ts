@@ -6,7 +6,7 @@ import { ByteReader, ByteWriter, crc32c, MalformedInput } from '@milena/bytes';
 import { UnsupportedMetadataRecord } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import { TimeSlicer, type ObjectBody, type ObjectStore } from '@milena/platform';
-import { corruptObject, type RemoteResult } from '@milena/remote-log';
+import { corruptObject, type RemoteError, type RemoteResult } from '@milena/remote-log';
 import type { BackupContext } from '../backup-context';
 import { storeFailure } from '../store-failure';
 
@@ -19,6 +19,16 @@ const BLOCK_BYTES = 256 * 1024;
 const OBJECT_BYTES_MAX = 1024 * 1024 * 1024;
 
 type Context = Pick<BackupContext, 'platform' | 'cipher' | 'oldCipher' | 'signal'>;
+
+/** Why an object was not read. The store's own rejection of a request has the same kind, and proves nothing. */
+export interface ReadError extends RemoteError {
+  /** Set if the object's bytes need a key that the broker lacks, or a newer version of Milena. */
+  readonly isUnsupported?: true;
+}
+
+/** The outcome of reading an object of a backup. */
+export type ReadResult<T> =
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: ReadError };
 
 /** Encodes the object `key` in time slices, and encrypts it if the broker has a key. */
 export async function encodeBackupObject(
@@ -92,12 +102,12 @@ export async function readBackupObject(
   context: Context,
   { store, key }: { readonly store: ObjectStore; readonly key: string },
   onEntry: (entry: Buffer) => void,
-): Promise<RemoteResult<void>> {
+): Promise<ReadResult<void>> {
   const bytes = await store.get(key, OBJECT_BYTES_MAX, context.signal);
   if (!bytes.ok) return bytes;
-  const rejected = (problem: string): RemoteResult<never> => ({
+  const rejected = (problem: string): ReadResult<never> => ({
     ok: false,
-    error: { kind: 'rejected', message: `The object ${key} ${problem}.` },
+    error: { kind: 'rejected', message: `The object ${key} ${problem}.`, isUnsupported: true },
   });
   try {
     const reader = new ByteReader(bytes.value);

@@ -11,6 +11,7 @@ import {
   type MetadataImage,
   type MetadataRecord,
   type ScramCredential,
+  type TopicDefinition,
 } from '@milena/metadata';
 import { isUuid, ZERO_OFFSET, type RemoteLogState, type Uuid } from '@milena/model';
 
@@ -63,6 +64,8 @@ function* backupRecords(image: MetadataImage): Iterable<MetadataRecord> {
   for (const { topicId, partition, state } of image.remoteLogs())
     yield { type: 'RemoteLogRecord', topicId, partitionId: partition, ...state };
   for (const [topicId, name] of image.remoteTombstones) yield { type: 'RemoteTombstoneRecord', topicId, name };
+  for (const [topicId, deleted] of image.deletedDefinitions)
+    yield { type: 'RemoteTombstoneRecord', topicId, ...deleted };
   for (const resource of image.configuredResources()) {
     if (resource.type === 'BROKER' && resource.name !== '') continue;
     if (resource.type === 'TOPIC' && mirrors.has(resource.name)) continue;
@@ -98,6 +101,8 @@ export class MetadataBackup {
   readonly topics = new Map<Uuid, BackupTopic>();
   /** The names of deleted topics whose objects the source had not deleted yet, by id. */
   readonly deletedTopics = new Map<Uuid, string>();
+  /** The last definitions of the topics that were deleted since the previous recovery point began, by id. */
+  readonly deletedDefinitions = new Map<Uuid, TopicDefinition>();
   /** By `configResourceKey`. */
   readonly configs = new Map<string, { readonly resource: ConfigResource; readonly entries: Map<string, string> }>();
   readonly quotas: ClientQuotaRecord[] = [];
@@ -145,6 +150,7 @@ export class MetadataBackup {
       case 'RemoteLogRecord':
         return void this.#topic(record.topicId).remoteLogs.set(record.partitionId, record);
       case 'RemoteTombstoneRecord':
+        if (record.definition !== undefined) return void this.deletedDefinitions.set(record.topicId, record.definition);
         return void this.deletedTopics.set(record.topicId, record.name);
       case 'ConfigRecord': {
         const resource = { type: record.resourceType, name: record.resourceName };

@@ -2,9 +2,9 @@ import { ByteReader, ByteWriter, MalformedInput } from '@milena/bytes';
 import type { Uuid } from '@milena/model';
 import type { ObjectStore } from '@milena/platform';
 import type { PartitionBackup } from '@milena/recovery-points';
-import { readText, writeText, type RemoteResult } from '@milena/remote-log';
+import { readText, writeText } from '@milena/remote-log';
 import type { BackupContext } from '../backup-context';
-import { readBackupObject } from './backup-object';
+import { readBackupObject, type ReadResult } from './backup-object';
 import { MetadataBackup } from './metadata-entries';
 import { decodeOffsetEntry } from './offset-entries';
 import { decodePartitionBackup, encodePartitionBackup } from './partition-entries';
@@ -93,7 +93,7 @@ export async function readPoint(
   context: BackupContext,
   store: ObjectStore,
   name: string,
-): Promise<RemoteResult<RecoveryPoint>> {
+): Promise<ReadResult<RecoveryPoint>> {
   const point = new RecoveryPoint(name, context.cipher !== undefined);
   const read = await readBackupObject(context, { store, key: POINTS_PREFIX + name }, (entry) => point.add(entry));
   return read.ok ? { ok: true, value: point } : read;

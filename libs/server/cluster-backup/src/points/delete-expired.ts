@@ -24,10 +24,11 @@ export async function deleteExpiredPoints(context: BackupContext, catalog: Point
   const expired = expiredPoints(catalog.names, { nowMs, retentionMs, intervalMs }).filter(
     (name) => name < (completePoint(image) ?? '') && !isPaused(context, name),
   );
-  // A cold backup can bring a purged topic back, and its marker would then keep it out of every restore.
+  const areAllRead = catalog.unread.length === 0;
+  // A cold backup or a replica of the bucket can bring a purged topic back.
   const isObsolete = (topicId: string): boolean =>
     image.topicById(topicId) !== undefined ||
-    (catalog.topic(topicId) === undefined && !image.remoteTombstones.has(topicId));
+    (areAllRead && catalog.topic(topicId) === undefined && !image.remoteTombstones.has(topicId));
   const markers = [...catalog.purged].filter(isObsolete);
   const keys = [...expired.map((name) => POINTS_PREFIX + name), ...markers.map((topicId) => PURGED_PREFIX + topicId)];
   const deleted = await deleteIfOwner(context, keys);
@@ -82,7 +83,7 @@ export async function purgeDeletedTopic(
       'POLICY_VIOLATION',
       'Retention is paused, so nothing is deleted. Run `milena cluster resume-retention` first.',
     );
-  const refreshed = await catalog.refresh();
+  const refreshed = await catalog.refresh({ rereads: true });
   if (!refreshed.ok) return refreshed;
   const copies = await listCopies(context, name);
   if (!copies.ok) return copies;
@@ -100,10 +101,7 @@ export async function purgeDeletedTopic(
     (topicId) => nameOf(topicId) === name && image.topicById(topicId) === undefined,
   );
   const isUnknown = topicIds.length === 0 && abandoned.length === 0;
-  if (isUnknown && catalog.unreadableCount > 0) {
-    const message = `The backup may have a deleted topic '${name}' in ${catalog.unreadableCount} recovery point(s) that are corrupt or have another key. Its objects stay until those expire.`;
-    return failure('POLICY_VIOLATION', message);
-  }
+  if (isUnknown && catalog.unread.length > 0) return incompletePurge(catalog, name);
   if (isUnknown) return failure('RESOURCE_NOT_FOUND', `The backup has no deleted topic '${name}'.`);
   let objectCount = 0;
   for (const topicId of [...topicIds, ...abandoned]) {
@@ -127,7 +125,14 @@ export async function purgeDeletedTopic(
   );
   if (!unmarked.ok) return unmarked;
   context.platform.logger.info('purged the objects of a deleted topic', { topic: name, objectCount });
-  return success({ topicCount: topicIds.length, objectCount });
+  return catalog.unread.length > 0
+    ? incompletePurge(catalog, name)
+    : success({ topicCount: topicIds.length, objectCount });
+}
+
+function incompletePurge({ unread }: PointCatalog, name: string): Result<never> {
+  const message = `The purge may be incomplete: ${unread.length} recovery point(s) cannot be read, are corrupt or have another key. If only they have a deleted topic '${name}', its objects stay until those expire.`;
+  return failure('POLICY_VIOLATION', message);
 }
 
 /** Whether an object of the point with this name or rank belongs to an earlier generation while retention is paused. */

@@ -1,4 +1,5 @@
 import { failure, hasRemoteRecords, success, type Result } from '@milena/model';
+import { batchesOf } from '@milena/record-batch';
 import type { CompactedBackup } from '@milena/recovery-points';
 import { isObjectLost, type RemoteError } from '@milena/remote-log';
 import { readBackupObject } from '../format/backup-object';
@@ -28,6 +29,31 @@ export function logQuery({ source, request }: RestorePass, topic: PlannedTopic, 
 /** Whether a record with this timestamp exceeds the topic's `retention.ms`. */
 export function isExpired({ platform }: RestorePass, { retentionMs }: PlannedTopic, timestamp: number): boolean {
   return retentionMs >= 0 && platform.clock.wallMs() - timestamp > retentionMs;
+}
+
+/** Whether a partition of this size exceeds the topic's `retention.bytes`. */
+export function isOversized({ retentionBytes }: PlannedTopic, sizeBytes: number): boolean {
+  return retentionBytes >= 0 && sizeBytes > retentionBytes;
+}
+
+/** Whether the first batch of a compacted partition exceeds `retention.ms`. Retention deletes nothing before that one. */
+export async function startsExpired(
+  pass: RestorePass,
+  topic: PlannedTopic,
+  backup: CompactedBackup,
+): Promise<Result<boolean>> {
+  const [first] = backup.segments;
+  if (first === undefined || !topic.hasRetention || topic.retentionMs < 0) return success(false);
+  let timestamp: number | undefined;
+  const read = await readBackupObject(
+    pass,
+    { store: pass.source, key: backupSegmentKey(backup, first.name) },
+    (run) => {
+      const [batch] = batchesOf(run);
+      timestamp ??= batch?.header.maxTimestamp;
+    },
+  );
+  return read.ok ? success(timestamp !== undefined && isExpired(pass, topic, timestamp)) : storeFailure(read.error);
 }
 
 /** Reports what a tiered partition has lost. Returns whether its remote records have merely expired or were deleted since the backup. */

@@ -10,9 +10,23 @@ import {
   type RemoteResult,
 } from '@milena/remote-log';
 import type { BackupTopic } from '../format/metadata-entries';
+import { COMPACTED_PREFIX } from '../format/point-keys';
 import type { RecoveryPoint } from '../format/recovery-point';
 import { storeFailure } from '../store-failure';
 import type { RestorePass } from './restore-pass';
+
+/**
+ * Whether the source has any object of a topic. The marker of a purge does not prove that they are gone: a replica of the
+ * bucket gets the marker, but not the deletions.
+ */
+export async function hasObjects({ source, signal }: RestorePass, topicId: Uuid): Promise<Result<boolean>> {
+  for (const prefix of [topicPrefix(topicId), `${COMPACTED_PREFIX}${topicId}/`]) {
+    const page = await source.list(prefix, undefined, signal);
+    if (!page.ok) return storeFailure(page.error);
+    if (page.value.objects.length > 0) return success(true);
+  }
+  return success(false);
+}
 
 /** Returns the indexes of the partitions that have objects below `prefix` in the source, by topic id. */
 export async function listPartitions(

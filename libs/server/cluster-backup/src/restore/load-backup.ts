@@ -128,7 +128,7 @@ export async function readNewest<Content extends { add(entry: Buffer): void }>(
     const content = create(key);
     const read = await readBackupObject(pass, { store: pass.source, key }, (entry) => content.add(entry));
     if (read.ok) return success({ content, key });
-    if (read.error.kind === 'rejected') return failure('INVALID_CONFIG', read.error.message);
+    if (read.error.isUnsupported === true) return failure('INVALID_CONFIG', read.error.message);
     if (!isObjectLost(read.error)) return storeFailure(read.error);
     pass.report.warn(`${read.error.message} An older upload is used if there is one.`, { dataLoss: true });
   }

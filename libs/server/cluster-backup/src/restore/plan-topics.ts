@@ -7,7 +7,7 @@ import { listObjects } from '@milena/remote-log';
 import { TOPIC_DEFAULTS, topicDefaults, type BackupTopic, type MetadataBackup } from '../format/metadata-entries';
 import { PURGED_PREFIX } from '../format/point-keys';
 import { storeFailure } from '../store-failure';
-import { listPartitions, withoutRolledBack } from './list-partitions';
+import { hasObjects, listPartitions, withoutRolledBack } from './list-partitions';
 import type { TopicsBackup } from './load-backup';
 import type { RestorePass } from './restore-pass';
 import { namesText } from './restore-report';
@@ -20,8 +20,11 @@ export interface PlannedTopic extends Readonly<BackupTopic> {
   readonly configs: ReadonlyMap<string, string>;
   /** Where the records come from. */
   readonly kind: PartitionBackup['kind'] | 'empty';
-  /** The effective `retention.ms` in this cluster. */
+  /** The effective `retention.ms` and `retention.bytes` in this cluster. */
   readonly retentionMs: number;
+  readonly retentionBytes: number;
+  /** Whether `cleanup.policy` lets retention delete records. */
+  readonly hasRetention: boolean;
   /** What the recovery point has, by partition index. Empty if the topic was not protected. */
   readonly backups: ReadonlyMap<number, PartitionBackup>;
   /** The partitions that have a backup, a remote log or objects, in ascending order. */
@@ -50,10 +53,10 @@ export class TopicPlanner {
     );
   }
 
-  /** `listed` has the indexes of the partitions with objects below `topics/`. */
-  plan(topic: BackupTopic, listed: ReadonlySet<number>): PlannedTopic {
+  /** `listed` has the indexes of the partitions with objects below `topics/`. `lastConfigs` replace the backup's. */
+  plan(topic: BackupTopic, listed: ReadonlySet<number>, lastConfigs?: ReadonlyMap<string, string>): PlannedTopic {
     const { request } = this.pass;
-    const configs = restorableConfig(this.backup.metadata.config({ type: 'TOPIC', name: topic.name }));
+    const configs = restorableConfig(lastConfigs ?? this.backup.metadata.config({ type: 'TOPIC', name: topic.name }));
     configs.delete(RESTORING_KEY);
     const backups = this.backup.point?.partitions.get(topic.id) ?? new Map<number, PartitionBackup>();
     const [first] = backups.values();
@@ -80,8 +83,13 @@ export class TopicPlanner {
     const stored = kind === 'empty' ? [] : [...added, ...backups.keys(), ...(isTiered ? topic.remoteLogs.keys() : [])];
     const storedPartitions = [...new Set(stored)].sort((left, right) => left - right);
     const partitionCount = Math.max(topic.partitionCount, (storedPartitions.at(-1) ?? 0) + 1);
-    const retentionMs = resolveTopicConfig(configs, this.#server).number('retention.ms');
-    return { ...topic, sourceId: topic.id, partitionCount, configs, kind, retentionMs, backups, storedPartitions };
+    const config = resolveTopicConfig(configs, this.#server);
+    const retention = {
+      retentionMs: config.number('retention.ms'),
+      retentionBytes: config.number('retention.bytes'),
+      hasRetention: config.list('cleanup.policy').includes('delete'),
+    };
+    return { ...topic, sourceId: topic.id, partitionCount, configs, kind, ...retention, backups, storedPartitions };
   }
 
   #policyAtPoint(name: string): string {
@@ -109,6 +117,7 @@ export async function planTopics(pass: RestorePass, backup: TopicsBackup): Promi
   if (!markers.ok) return storeFailure(markers.error);
   const planner = new TopicPlanner(pass, backup);
   const purged: string[] = [];
+  const surviving: string[] = [];
   const topics: PlannedTopic[] = [];
   const slicer = new TimeSlicer(pass.platform);
   for (const topic of backup.metadata.topics.values()) {
@@ -116,12 +125,19 @@ export async function planTopics(pass: RestorePass, backup: TopicsBackup): Promi
     if (isInternalTopic(topic.name) || topic.name === pass.config.server.string('schema.registry.topic')) continue;
     const listed = await withoutRolledBack(pass, { ...backup, topic }, withObjects.value.get(topic.id));
     if (!listed.ok) return listed;
-    if (markers.value.has(PURGED_PREFIX + topic.id)) purged.push(topic.name);
-    else topics.push(planner.plan(topic, listed.value));
+    const isMarked = markers.value.has(PURGED_PREFIX + topic.id);
+    const isStored = isMarked ? await hasObjects(pass, topic.id) : success(true);
+    if (!isStored.ok) return isStored;
+    if (isMarked) (isStored.value ? surviving : purged).push(topic.name);
+    if (isStored.value) topics.push(planner.plan(topic, listed.value));
   }
   if (!pass.request.verify) {
     planner.warn();
     pass.report.warnAbout(purged, 'These topics were deleted and purged since, and are not restored');
+    pass.report.warnAbout(
+      surviving,
+      'These topics were purged since, but are restored, because this store has their objects',
+    );
     const untiered = topics.flatMap(({ id, name, kind }) =>
       kind !== 'tiered' && withObjects.value.has(id) ? [name] : [],
     );

@@ -20,6 +20,7 @@ const OPTIONS = [
   'unlimitedRetention',
   'asOfMs',
   'topic',
+  'topicId',
   'newTopic',
   'verify',
   'checksums',

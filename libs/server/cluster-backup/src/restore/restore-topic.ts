@@ -3,23 +3,16 @@ import { failure, inBatches, randomUuid, success, type Result, type Uuid } from 
 import { OBJECT_KEYS_MAX } from '@milena/platform';
 import { RESTORING_KEY } from '@milena/recovery-points';
 import { listObjects, topicPrefix } from '@milena/remote-log';
-import { listBackups, parseBackupKey } from '../format/backup-keys';
 import { copyMarkerKey } from '../format/copy-markers';
-import { MetadataBackup, type BackupTopic } from '../format/metadata-entries';
-import { pointTimeMs, pointTimeText, PURGED_PREFIX } from '../format/point-keys';
-import type { KnownTopic, PointCatalog } from '../points/point-catalog';
+import { PURGED_PREFIX } from '../format/point-keys';
+import type { PointCatalog } from '../points/point-catalog';
 import { storeFailure } from '../store-failure';
+import { findTopic } from './find-topic';
 import { listPartitions, withoutRolledBack } from './list-partitions';
-import { keysOf, loadPoint, readNewest, type TopicsBackup } from './load-backup';
 import { TopicPlanner, type PlannedTopic } from './plan-topics';
 import type { RestorePass } from './restore-pass';
 import { backupSummary, checkDataLoss, type Summary } from './restore-summary';
 import { TopicRestorer } from './topic-restorer';
-
-/** A topic, and the backup that describes it. */
-interface FoundTopic extends TopicsBackup {
-  readonly topic: BackupTopic;
-}
 
 /**
  * Restores one topic from the cluster's own backup (decision 99). It gets a new id, because brokers and clients know the
@@ -33,19 +26,17 @@ export async function restoreTopic(dryRun: RestorePass, catalog: PointCatalog): 
   if (!(await ownership.checkAfterWait()))
     return failure('KAFKA_STORAGE_ERROR', ownership.lastError?.message ?? 'The broker is stopping.');
   report.progress('Reading the backup');
-  const refreshed = await catalog.refresh();
-  const found = refreshed.ok ? await findTopic(dryRun, catalog) : refreshed;
+  const found = await findTopic(dryRun, catalog);
   if (!found.ok) return found;
   const backup = found.value;
   const all = await listPartitions(dryRun, topicPrefix(backup.topic.id));
   const listed = all.ok ? await withoutRolledBack(dryRun, backup, all.value.get(backup.topic.id)) : all;
   if (!listed.ok) return listed;
   const planner = new TopicPlanner(dryRun, backup);
-  const planned = planner.plan(backup.topic, listed.value);
+  const planned = planner.plan(backup.topic, listed.value, backup.configs);
   if (planned.kind === 'empty')
     return failure('POLICY_VIOLATION', `The backup did not protect topic '${request.topic}' at that time.`);
   planner.warn();
-  if (request.asOfMs === 0) warnOfOtherTopics(dryRun, catalog, backup.topic);
   const topic = { ...planned, name, id: randomUuid((count) => platform.random.bytes(count)) };
   // A group that has never read the new name must not appear to lag behind it.
   const point = name === request.topic ? backup.point : undefined;
@@ -75,70 +66,6 @@ function checkTarget(pass: RestorePass, name: string): Result<void> {
       ? `Topic '${name}' exists; a client may have created it again. Delete it, or restore under another name with --as.`
       : `An interrupted restore has left topic '${name}' incomplete. Delete it, and repeat the restore.`;
   return failure('TOPIC_ALREADY_EXISTS', message);
-}
-
-/** A client often creates a deleted topic again, and the operator deletes that one to make room for the restore. */
-function warnOfOtherTopics({ report }: RestorePass, catalog: PointCatalog, { id, name }: BackupTopic): void {
-  const others = catalog.deletedTopics().filter((each) => each.name === name && each.topicId !== id);
-  report.warnAbout(
-    others.flatMap(({ lastPoint }) => (lastPoint === undefined ? [] : [pointTimeText(lastPoint)])),
-    `This is the most recently deleted topic '${name}'. To restore an earlier topic of that name, use --as-of with`,
-  );
-}
-
-/** Chooses the topic of the requested point, or else the most recently deleted one of that name, or else the live one. */
-async function findTopic(pass: RestorePass, catalog: PointCatalog): Promise<Result<FoundTopic>> {
-  const { topic: name, asOfMs } = pass.request;
-  const live = catalog.topic(pass.image().topicByName(name)?.id ?? '');
-  const known = asOfMs > 0 ? undefined : (catalog.deletedTopics().find((each) => each.name === name) ?? live);
-  if (asOfMs === 0 && known === undefined) {
-    const message = `The backup has no records of topic '${name}'. \`milena backup status\` lists the deleted topics that it has.`;
-    return failure('RESOURCE_NOT_FOUND', message);
-  }
-  if (known !== undefined && known.lastPoint === undefined) return findWithoutPoint(pass, known);
-  const point = await loadPoint(
-    pass,
-    catalog.names.filter((each) => each <= (known?.lastPoint ?? each)),
-  );
-  if (!point.ok) return point;
-  const topics = [...(point.value?.metadata.topics.values() ?? [])];
-  const topic = topics.find((each) => (known === undefined ? each.name === name : each.id === known.topicId));
-  if (point.value === undefined || topic === undefined)
-    return failure('RESOURCE_NOT_FOUND', `The recovery point has no topic '${name}'.`);
-  if (catalog.purged.has(topic.id)) return failure('RESOURCE_NOT_FOUND', `The deleted topic '${name}' was purged.`);
-  return success({ topic, metadata: point.value.metadata, timeMs: pointTimeMs(point.value.name), point: point.value });
-}
-
-/** A tiered topic that has lived between two points has its configs in a recent upload of the metadata, at best. */
-async function findWithoutPoint(pass: RestorePass, { topicId: id, name }: KnownTopic): Promise<Result<FoundTopic>> {
-  const { source, signal, cipher, report, platform } = pass;
-  const create = (): MetadataBackup => new MetadataBackup(cipher !== undefined);
-  const listing = await listBackups(source, signal);
-  if (!listing.ok) return storeFailure(listing.error);
-  for (const key of keysOf(listing.value, 'metadata')) {
-    const upload = await readNewest(pass, [key], create);
-    if (!upload.ok) return upload;
-    const topic = upload.value?.content.topics.get(id);
-    if (upload.value !== undefined && topic !== undefined)
-      return success({
-        topic,
-        metadata: upload.value.content,
-        timeMs: parseBackupKey(key)?.timeMs ?? 0,
-        point: undefined,
-      });
-  }
-  report.warn(
-    `The backup has the records of topic '${name}', but not its definition. It gets retention.ms=-1 and default configs, and may lack partitions that were empty.`,
-  );
-  const metadata = create();
-  const entries = new Map([
-    ['remote.storage.enable', 'true'],
-    ['cleanup.policy', 'delete'],
-    ['retention.ms', '-1'],
-  ]);
-  metadata.setConfig({ type: 'TOPIC', name }, entries);
-  const topic = { name, id, partitionCount: 1, replicationFactor: 3, leaderEpoch: 0, remoteLogs: new Map() };
-  return success({ topic, metadata, timeMs: Math.floor(platform.clock.wallMs()), point: undefined });
 }
 
 /** Until the topic exists, only a marker explains its objects. With it, a purge finds those that a failure leaves. */

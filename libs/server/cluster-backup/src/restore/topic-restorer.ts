@@ -4,13 +4,13 @@ import { restoreTopicsRpc } from '@milena/cluster-protocol';
 import { failure, inBatches, success, type RemoteLogState, type Result } from '@milena/model';
 import { forEachConcurrently } from '@milena/platform';
 import type { RestoredPartitionSchema } from '@milena/proto/admin/backup';
-import { RESTORING_KEY, type CompactedBackup } from '@milena/recovery-points';
+import { RESTORING_KEY, RETENTION_PAUSED_KEY, type CompactedBackup } from '@milena/recovery-points';
 import { newObjectName, stateOfManifest, writeRebuiltManifest } from '@milena/remote-log';
 import { isRestoredInPlace } from '../backup-context';
 import type { RecoveryPoint } from '../format/recovery-point';
 import { storeFailure } from '../store-failure';
 import { copyRemoteLog, copyToTopic } from './copy-remote-log';
-import { checkCompacted, checkRemoteLog, isExpired, logQuery } from './examine-partition';
+import { checkCompacted, checkRemoteLog, isExpired, isOversized, logQuery, startsExpired } from './examine-partition';
 import { findPointLog } from './find-point-log';
 import type { FoundRemoteLog } from './find-remote-log';
 import { OffsetRestorer } from './offset-restorer';
@@ -46,6 +46,8 @@ export class TopicRestorer {
   hasCreated = false;
   readonly #lowered: string[] = [];
   readonly #expiring = new Set<string>();
+  /** The topics that get `RETENTION_PAUSED_KEY`. The restore of a cluster pauses all tiered topics in another way. */
+  readonly #paused = new Set<string>();
   readonly #shortened = new Set<string>();
   readonly #cutAtPoint = new Set<string>();
   #doneCount = 0;
@@ -60,7 +62,7 @@ export class TopicRestorer {
   }
 
   async restore(topics: readonly PlannedTopic[]): Promise<Result<void>> {
-    const { report, request } = this.pass;
+    const { report } = this.pass;
     const image = this.pass.image();
     const isComplete = ({ id, name }: PlannedTopic): boolean =>
       image.topicById(id) !== undefined && image.configValue({ type: 'TOPIC', name }, RESTORING_KEY) === undefined;
@@ -84,11 +86,13 @@ export class TopicRestorer {
       'These groups skip records that were deleted after the recovery point, whose results the restore may lack',
     );
     report.warnAbout(this.#lowered, 'This cluster has too few brokers for the replication factor of these topics');
-    const fate =
-      request.topic === '' ? 'stay only until you resume retention' : 'expire at once without --unlimited-retention';
     report.warnAbout(
       [...this.#expiring],
-      `These topics have records that are older than their retention.ms, which ${fate}`,
+      'These topics have records that are older than their retention.ms, which stay only until you resume retention',
+    );
+    report.warnAbout(
+      [...this.#paused],
+      `Retention would at once delete restored records of these topics, so it is paused until you delete their config ${RETENTION_PAUSED_KEY}`,
     );
     return success(undefined);
   }
@@ -142,7 +146,7 @@ export class TopicRestorer {
       partitionCount: topic.partitionCount,
       replicationFactor: topic.replicationFactor,
       leaderEpoch: leaderEpoch + EPOCH_STEP,
-      configs: topic.kind === 'compacted' ? new Map(topic.configs).set(RESTORING_KEY, 'true') : topic.configs,
+      configs: this.#configsOf(topic),
       remoteLogs,
     }));
     this.hasCreated ||= !validateOnly;
@@ -154,16 +158,28 @@ export class TopicRestorer {
     return response.ok ? response.value.result : response;
   }
 
+  #configsOf({ name, kind, configs }: PlannedTopic): ReadonlyMap<string, string> {
+    const all = new Map(configs);
+    if (kind === 'compacted') all.set(RESTORING_KEY, 'true');
+    if (this.#paused.has(name)) all.set(RETENTION_PAUSED_KEY, 'true');
+    return all;
+  }
+
   async #examineCompacted(found: FoundTopic, backup: CompactedBackup): Promise<Result<void>> {
     const intact = await checkCompacted(this.pass, found.topic, backup);
     if (!intact.ok) return intact;
     const { partition, startOffset, endOffset, segments } = intact.value;
+    const sizeBytes = segments.reduce((sum, { batchBytes }) => sum + batchBytes, 0);
+    const isOld = await startsExpired(this.pass, found.topic, intact.value);
+    if (!isOld.ok) return isOld;
+    if (found.topic.hasRetention && (isOld.value || isOversized(found.topic, sizeBytes)))
+      this.#paused.add(found.topic.name);
     found.compacted.set(partition, intact.value);
     found.partitions.set(partition, {
       partitionIndex: partition,
       startOffset: BigInt(startOffset),
       endOffset: BigInt(endOffset),
-      sizeBytes: BigInt(segments.reduce((sum, { batchBytes }) => sum + batchBytes, 0)),
+      sizeBytes: BigInt(sizeBytes),
     });
     this.#progress(1);
     return success(undefined);
@@ -184,8 +200,11 @@ export class TopicRestorer {
     if (isEmptied.value || isShortened) this.#shortened.add(`${topic.name}-${index}`);
     if (log.value.hasLaterRecords === true) this.#cutAtPoint.add(`${topic.name}-${index}`);
     const expiredBytes = this.#expiredBytes(topic, log.value);
-    if (expiredBytes > 0) this.#expiring.add(topic.name);
     const { state, leaderEpoch, segments } = log.value;
+    if (pass.request.topic === '') {
+      if (expiredBytes > 0) this.#expiring.add(topic.name);
+    } else if (topic.hasRetention && (expiredBytes > 0 || isOversized(topic, state.sizeBytes)))
+      this.#paused.add(topic.name);
     const lastRecordMs = segments.at(-1)?.maxTimestamp ?? -1;
     const restored = pass.isDryRun ? success(state) : await this.#completeObjects(topic, index, log.value);
     if (!restored.ok) return restored;

@@ -143,6 +143,7 @@ describe('BackupService', () => {
   it.each([
     ['RestoreCluster', {}, { asOfMs: 0, topic: '', verify: false }],
     ['RestoreCluster', { asOfTime: timestampFromMs(0) }, { asOfMs: 1 }],
+    ['RestoreTopic', { name: 'topics/a', topicId: 'id' }, { topic: 'a', topicId: 'id' }],
     ['RestoreTopic', { name: 'topics/a' }, { topic: 'a', newTopic: '', validateOnly: false }],
     [
       'RestoreTopic',

@@ -26,6 +26,7 @@ const DEFAULTS: RunOptions = {
   unlimitedRetention: false,
   asOfMs: 0,
   topic: '',
+  topicId: '',
   newTopic: '',
   verify: false,
   checksums: false,
@@ -56,8 +57,8 @@ export async function* restoreTopic(
 ): AdminStream<typeof BackupService, 'restoreTopic'> {
   const id = coordinatorId(context);
   if (!id.ok) return yield id;
-  const { name, newName, validateOnly, allowDataLoss, unlimitedRetention, asOfTime } = request;
-  const names = { topic: resourceId(name), newTopic: newName === '' ? '' : resourceId(newName) };
+  const { name, topicId, newName, validateOnly, allowDataLoss, unlimitedRetention, asOfTime } = request;
+  const names = { topic: resourceId(name), topicId, newTopic: newName === '' ? '' : resourceId(newName) };
   const options = { ...names, validateOnly, allowDataLoss, unlimitedRetention, asOfMs: asOfMs(asOfTime) };
   yield* run(context, id.value, options, call);
 }

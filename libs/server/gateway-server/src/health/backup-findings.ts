@@ -2,7 +2,7 @@ import { brokerName, topicName } from '@milena/admin-api';
 import type { Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import type { BackupStatus } from '@milena/proto/broker/broker_backup';
-import { RESTORING_KEY } from '@milena/recovery-points';
+import { RESTORING_KEY, RETENTION_PAUSED_KEY } from '@milena/recovery-points';
 import { describeLoss } from '../backup/describe-loss';
 import { isOverdue, recoveryPointMs } from '../backup/recovery-point-age';
 import type { StorageReport } from '../tiering/tiered-storage';
@@ -39,6 +39,7 @@ export function backupFindings(image: MetadataImage, reports: Reports, nowMs: nu
     // A part that fails also holds the recovery point back.
     ...(failing.length === 0 ? overduePoint(image, reports, nowMs) : [failingBackup(image, failing, storage)]),
     ...incompleteTopics(image, backups),
+    ...pausedTopics(image),
     ...(isKeyMissing && hasUsers(image) ? [WITHOUT_USERS] : []),
   ];
 }
@@ -69,9 +70,7 @@ function overduePoint(image: MetadataImage, { backups, storage, nodes }: Reports
 function incompleteTopics(image: MetadataImage, backups: readonly BackupReport[]): readonly Finding[] {
   // An interrupted restore of the cluster is resumed instead, and `failingBackup` reports it.
   if (image.restore?.isComplete === false || backups.some(({ status }) => status.restoring)) return [];
-  const topics = [...image.configuredResources()]
-    .filter((resource) => resource.type === 'TOPIC' && image.configValue(resource, RESTORING_KEY) === 'true')
-    .map(({ name }) => name);
+  const topics = topicsWith(image, RESTORING_KEY);
   if (topics.length === 0) return [];
   return [
     {
@@ -82,6 +81,25 @@ function incompleteTopics(image: MetadataImage, backups: readonly BackupReport[]
       resources: topics.map(topicName),
     },
   ];
+}
+
+function pausedTopics(image: MetadataImage): readonly Finding[] {
+  const topics = topicsWith(image, RETENTION_PAUSED_KEY);
+  if (topics.length === 0) return [];
+  return [
+    {
+      code: 'RETENTION_PAUSED',
+      problem: `A restore has paused the retention of ${named('topic', topics)}, because it would have deleted restored records.`,
+      action: `Raise \`retention.ms\` or \`retention.bytes\` if you need the old records. Then run \`milena config set topic TOPIC --delete ${RETENTION_PAUSED_KEY}\`.`,
+      resources: topics.map(topicName),
+    },
+  ];
+}
+
+function topicsWith(image: MetadataImage, flag: string): readonly string[] {
+  return [...image.configuredResources()]
+    .filter((resource) => resource.type === 'TOPIC' && image.configValue(resource, flag) === 'true')
+    .map(({ name }) => name);
 }
 
 function failingBackup(

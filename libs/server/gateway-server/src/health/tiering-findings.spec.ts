@@ -144,6 +144,12 @@ describe('the backup', () => {
     expect(codes(await tiered({}, { backups: { 1: { restoring: true } }, records }))).toEqual([]);
   });
 
+  it('reports a topic whose retention a restore has paused', async () => {
+    const key = { name: 'remote.log.restore.retention.paused', value: 'true' };
+    const records = [{ type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 'orders', ...key }] as const;
+    expect(codes(await tiered({}, { backups: { 1: {} }, records }))).toEqual(['RETENTION_PAUSED']);
+  });
+
   it('needs a key only if the cluster has users', async () => {
     const backups = { 1: { encrypted: false } };
     expect(codes(await tiered({}, { backups }))).toEqual([]);

@@ -145,7 +145,7 @@ function topicCompression(config: TopicConfig): TopicCompression {
 function logConfig(config: TopicConfig, server: EffectiveServerConfig, isMirror: boolean): LogConfig {
   const policy = config.list('cleanup.policy');
   // The log start offset of a read-only mirror follows that of its source.
-  const isDeleted = policy.includes('delete') && !isMirror;
+  const isDeleted = policy.includes('delete') && !isMirror && !config.boolean('remote.log.restore.retention.paused');
   // The active segment is never compacted, so it must roll within `max.compaction.lag.ms`.
   const segmentMsMax = policy.includes('compact') ? config.number('max.compaction.lag.ms') : Infinity;
   return {

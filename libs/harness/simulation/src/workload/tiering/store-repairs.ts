@@ -58,7 +58,7 @@ export async function restore(
   const restores = brokers[0]?.server?.backup?.restores;
   if (restores === undefined) return DOWN;
   const flags = { validateOnly: false, takeOver: true, allowDataLoss, unlimitedRetention: false };
-  const ofCluster = { asOfMs: 0, topic: '', newTopic: '', verify: false, checksums: false };
+  const ofCluster = { asOfMs: 0, topic: '', topicId: '', newTopic: '', verify: false, checksums: false };
   const started = restores.start({ principal: 'User:simulation', remoteAddress: 'outside:1', ...flags, ...ofCluster });
   if (!started.ok) return started;
   while (restores.isRunning) await sleep(world.time.timers, 50);

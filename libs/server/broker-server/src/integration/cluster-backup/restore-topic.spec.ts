@@ -1,3 +1,4 @@
+import type { MetadataRecord } from '@milena/metadata';
 import { producerId } from '@milena/model';
 import { testUuid, TOPIC } from '@milena/replica-manager/testing';
 import { BACKUP_INTERVAL_MS, BackupFixture } from '../../testing/backup-fixture';
@@ -190,16 +191,16 @@ describe('the restore of one topic', () => {
     expect(cluster.log.image.topicByName('table')).toBeUndefined();
   });
 
-  it('names an earlier deleted topic of the same name', async () => {
+  it('does not guess which of two deleted topics of the same name is meant', async () => {
     const cluster = await runningCluster();
-    const firstMs = await cluster.makePoint();
     await deleteTopics(cluster);
     await cluster.createPlainTopic('table', 71, { 'cleanup.policy': 'compact' });
     await cluster.makePoint();
     cluster.log.append([{ type: 'RemoveTopicRecord', topicId: testUuid(71) }]);
     await cluster.time.advance(100);
-    const { warnings } = await cluster.restore({ topic: 'table', validateOnly: true });
-    expect(warnings).toContain(`use --as-of with: ${new Date(firstMs).toISOString()}`);
+    expect((await cluster.restore({ topic: 'table' })).error?.message).toContain(TABLE_ID);
+    expect((await cluster.restore({ topic: 'table', topicId: TABLE_ID })).error).toBeUndefined();
+    expect(await cluster.records('table')).toEqual(['0 k=a']);
   });
 
   it('makes a recovery point, so that a restore of the cluster has a restored compacted topic', async () => {
@@ -301,4 +302,143 @@ describe('the restore of one topic', () => {
     await cluster.time.advance(2 * RETENTION_MS);
     expect(cluster.uploads('purged')).toEqual([]);
   });
+});
+
+async function restart(cluster: BackupFixture): Promise<void> {
+  cluster.kill(1);
+  await cluster.start(1);
+}
+
+const topicConfig = (resourceName: string, name: string, value: string): MetadataRecord => ({
+  type: 'ConfigRecord',
+  resourceType: 'TOPIC',
+  resourceName,
+  name,
+  value,
+});
+
+describe("a topic's last recovery point", () => {
+  /** Only the point `key` has the second record of the deleted topic `table`. */
+  async function withLastPoint() {
+    const cluster = await runningCluster();
+    await cluster.append('table', [['l', 'b']]);
+    await cluster.makePoint();
+    const key = cluster.uploads('points').at(-1)!;
+    await deleteTopics(cluster);
+    await cluster.makePoint();
+    return { cluster, key };
+  }
+
+  it.each(['rejected', 'not-found', 'denied', 'corrupt'] as const)(
+    'is not passed over while it is %s, and is used afterwards',
+    async (fault) => {
+      const { cluster, key } = await withLastPoint();
+      const { objectService } = cluster;
+      const intact = Buffer.from(objectService.objects.get(`${STORE_URL}/${key}`)!);
+      if (fault === 'corrupt') objectService.corrupt(`${STORE_URL}/${key}`);
+      else objectService.inject({ operation: 'get', keyIncludes: key, fault });
+      await restart(cluster);
+      const isLost = fault === 'corrupt' || fault === 'not-found';
+      const { error } = await cluster.restore({ topic: 'table' });
+      expect(error?.code).toBe(isLost ? 'CORRUPT_MESSAGE' : 'KAFKA_STORAGE_ERROR');
+      objectService.clearFaults();
+      objectService.objects.set(`${STORE_URL}/${key}`, intact);
+      expect(await cluster.restore({ topic: 'table' })).toMatchObject({ error: undefined, losses: [] });
+      expect(await cluster.records('table')).toEqual(['0 k=a', '1 l=b']);
+    },
+  );
+
+  it('is passed over after its loss only on request', async () => {
+    const { cluster, key } = await withLastPoint();
+    cluster.objectService.objects.delete(`${STORE_URL}/${key}`);
+    expect((await cluster.restore({ topic: 'table' })).error?.code).toBe('CORRUPT_MESSAGE');
+    expect((await cluster.restore({ topic: 'table', allowDataLoss: true })).error).toBeUndefined();
+    expect(await cluster.records('table')).toEqual(['0 k=a']);
+  });
+
+  it('fails the status and a purge while the store rejects it, and still expires', async () => {
+    const { cluster, key } = await withLastPoint();
+    cluster.objectService.inject({ operation: 'get', keyIncludes: key, fault: 'rejected' });
+    await restart(cluster);
+    await cluster.time.advance(5_000);
+    expect(await deletedNames(cluster)).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
+    expect(await cluster.time.resolve(cluster.backup().purgeDeletedTopic('table'))).toMatchObject({ ok: false });
+    await cluster.time.advance(2 * RETENTION_MS);
+    expect(cluster.uploads('points')).not.toContain(key);
+  });
+});
+
+describe.each([
+  { topic: TOPIC.name, topicId: TOPIC.id, policy: 'delete', records: ['0 null=a', '1 null=b'] },
+  { topic: 'table', topicId: TABLE_ID, policy: 'compact,delete', records: ['0 k=a'] },
+])('the restored topic $topic', ({ topic, topicId, policy, records }) => {
+  const resource = { type: 'TOPIC', name: topic } as const;
+  const PAUSED = 'remote.log.restore.retention.paused';
+
+  it.each([0, 2])('is as it was defined at the moment of its deletion, %i points later', async (points) => {
+    const cluster = await runningCluster();
+    const state = cluster.log.image.partition(topicId, 0)!;
+    cluster.log.append([
+      ...[1, 2, 3].map((partitionId): MetadataRecord => ({ type: 'PartitionRecord', topicId, partitionId, ...state })),
+      topicConfig(topic, 'retention.ms', '-1'),
+      { type: 'RemoveTopicRecord', topicId },
+    ]);
+    for (let count = 0; count < points; count += 1) await cluster.makePoint();
+    await restart(cluster);
+    expect((await cluster.restore({ topic })).error).toBeUndefined();
+    expect(cluster.log.image.topicByName(topic)?.partitionCount).toBe(4);
+    expect(cluster.log.image.configValue(resource, 'retention.ms')).toBe('-1');
+    expect(cluster.log.image.configValue(resource, PAUSED)).toBeUndefined();
+    expect(await cluster.records(topic)).toEqual(records);
+    await cluster.makePoint();
+    expect(cluster.log.image.deletedDefinitions.size).toBe(0);
+  });
+
+  it.each(['retention.ms', 'retention.bytes'])('keeps what exceeds %s until retention is resumed', async (key) => {
+    const cluster = await runningCluster();
+    cluster.log.append([
+      topicConfig(topic, 'cleanup.policy', policy),
+      topicConfig(topic, key, '0'),
+      { type: 'RemoveTopicRecord', topicId },
+    ]);
+    await cluster.time.advance(100);
+    const { warnings } = await cluster.restore({ topic });
+    await cluster.time.advance(3 * BACKUP_INTERVAL_MS);
+    expect(await cluster.records(topic)).toEqual(records);
+    expect(warnings).toContain(`${PAUSED}: ${topic}.`);
+    expect(cluster.log.image.configValue(resource, key)).toBe('0');
+    cluster.log.append([topicConfig(topic, PAUSED, 'false')]);
+    await cluster.time.advance(3 * BACKUP_INTERVAL_MS);
+    await expect(cluster.records(topic)).rejects.toThrow('OFFSET_OUT_OF_RANGE');
+  });
+
+  it.each(['cluster', 'topic'])('comes from a replica of the bucket after a purge, in a %s restore', async (scope) => {
+    const source = await runningCluster();
+    const asOfMs = await source.makePoint();
+    await deleteTopics(source);
+    await source.makePoint();
+    const { objects } = source.objectService;
+    const replicated = new Map(objects);
+    expect(await source.time.resolve(source.backup().purgeDeletedTopic(topic))).toMatchObject({ ok: true });
+    for (const [url, bytes] of replicated) objects.set(url, bytes);
+    const cluster = await source.successor();
+    const intact = { error: undefined, losses: [] };
+    expect(await cluster.restore({ takeOver: true, asOfMs: scope === 'cluster' ? asOfMs : 0 })).toMatchObject(intact);
+    if (scope === 'topic') expect(await cluster.restore({ topic })).toMatchObject(intact);
+    expect(await cluster.records(topic)).toEqual(records);
+  });
+});
+
+it('the restore of a cluster keeps the expired records of a topic with compaction and retention', async () => {
+  const source = await runningCluster();
+  source.log.append([
+    topicConfig('table', 'cleanup.policy', 'compact,delete'),
+    topicConfig('table', 'retention.ms', '30000'),
+  ]);
+  await source.makePoint();
+  const cluster = await source.successor();
+  await cluster.time.advance(3 * BACKUP_INTERVAL_MS);
+  await cluster.restore({ takeOver: true });
+  await cluster.time.advance(BACKUP_INTERVAL_MS);
+  expect(await cluster.records('table')).toEqual(['0 k=a']);
 });

@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/metadata/v1/remote_log_records.proto.
  */
 export const file_milena_metadata_v1_remote_log_records: GenFile = /*@__PURE__*/
-  fileDesc("CittaWxlbmEvbWV0YWRhdGEvdjEvcmVtb3RlX2xvZ19yZWNvcmRzLnByb3RvEhJtaWxlbmEubWV0YWRhdGEudjEinAIKDlJlbW90ZUxvZ1N0YXRlEg8KB3ZlcnNpb24YASABKAMSFAoMc3RhcnRfb2Zmc2V0GAIgASgDEhIKCmVuZF9vZmZzZXQYAyABKAMSEgoKbGFzdF9lcG9jaBgEIAEoERISCgpzaXplX2J5dGVzGAUgASgDEhUKDXNlZ21lbnRfY291bnQYBiABKAUSFQoNbWF4X3RpbWVzdGFtcBgHIAEoEhIQCghtYW5pZmVzdBgIIAEoCRImChlsb3dlc3RfbG9jYWxfc3RhcnRfb2Zmc2V0GAogASgDSACIAQESGwoTdW5yZXBvcnRlZF9yZXBsaWNhcxgLIAMoBUIcChpfbG93ZXN0X2xvY2FsX3N0YXJ0X29mZnNldEoECAkQCiJsCg9SZW1vdGVMb2dSZWNvcmQSEAoIdG9waWNfaWQYASABKAkSFAoMcGFydGl0aW9uX2lkGAIgASgFEjEKBXN0YXRlGAMgASgLMiIubWlsZW5hLm1ldGFkYXRhLnYxLlJlbW90ZUxvZ1N0YXRlItkBChNSZW1vdGVTdG9yYWdlUmVjb3JkEhIKCnN0b3JhZ2VfaWQYASABKAkSEgoKZ2VuZXJhdGlvbhgCIAEoBRIRCglvd25lcl90YWcYAyABKAkSEQoJaGVhcnRiZWF0GAQgASgJEhoKEnByZXZpb3VzX2hlYXJ0YmVhdBgFIAEoCRIbChNpc19yZXRlbnRpb25fcGF1c2VkGAYgASgIEjsKD3JlY292ZXJ5X3BvaW50cxgHIAEoCzIiLm1pbGVuYS5tZXRhZGF0YS52MS5SZWNvdmVyeVBvaW50cyJRCg5SZWNvdmVyeVBvaW50cxINCgViZWd1bhgBIAEoAxIQCghjb21wbGV0ZRgCIAEoAxIPCgd0aW1lX21zGAMgASgDEg0KBXJvdW5kGAQgASgDIjcKFVJlbW90ZVRvbWJzdG9uZVJlY29yZBIQCgh0b3BpY19pZBgBIAEoCRIMCgRuYW1lGAIgASgJIi8KG1JlbW92ZVJlbW90ZVRvbWJzdG9uZVJlY29yZBIQCgh0b3BpY19pZBgBIAEoCWIGcHJvdG8z");
+  fileDesc("CittaWxlbmEvbWV0YWRhdGEvdjEvcmVtb3RlX2xvZ19yZWNvcmRzLnByb3RvEhJtaWxlbmEubWV0YWRhdGEudjEinAIKDlJlbW90ZUxvZ1N0YXRlEg8KB3ZlcnNpb24YASABKAMSFAoMc3RhcnRfb2Zmc2V0GAIgASgDEhIKCmVuZF9vZmZzZXQYAyABKAMSEgoKbGFzdF9lcG9jaBgEIAEoERISCgpzaXplX2J5dGVzGAUgASgDEhUKDXNlZ21lbnRfY291bnQYBiABKAUSFQoNbWF4X3RpbWVzdGFtcBgHIAEoEhIQCghtYW5pZmVzdBgIIAEoCRImChlsb3dlc3RfbG9jYWxfc3RhcnRfb2Zmc2V0GAogASgDSACIAQESGwoTdW5yZXBvcnRlZF9yZXBsaWNhcxgLIAMoBUIcChpfbG93ZXN0X2xvY2FsX3N0YXJ0X29mZnNldEoECAkQCiJsCg9SZW1vdGVMb2dSZWNvcmQSEAoIdG9waWNfaWQYASABKAkSFAoMcGFydGl0aW9uX2lkGAIgASgFEjEKBXN0YXRlGAMgASgLMiIubWlsZW5hLm1ldGFkYXRhLnYxLlJlbW90ZUxvZ1N0YXRlItkBChNSZW1vdGVTdG9yYWdlUmVjb3JkEhIKCnN0b3JhZ2VfaWQYASABKAkSEgoKZ2VuZXJhdGlvbhgCIAEoBRIRCglvd25lcl90YWcYAyABKAkSEQoJaGVhcnRiZWF0GAQgASgJEhoKEnByZXZpb3VzX2hlYXJ0YmVhdBgFIAEoCRIbChNpc19yZXRlbnRpb25fcGF1c2VkGAYgASgIEjsKD3JlY292ZXJ5X3BvaW50cxgHIAEoCzIiLm1pbGVuYS5tZXRhZGF0YS52MS5SZWNvdmVyeVBvaW50cyJRCg5SZWNvdmVyeVBvaW50cxINCgViZWd1bhgBIAEoAxIQCghjb21wbGV0ZRgCIAEoAxIPCgd0aW1lX21zGAMgASgDEg0KBXJvdW5kGAQgASgDIncKFVJlbW90ZVRvbWJzdG9uZVJlY29yZBIQCgh0b3BpY19pZBgBIAEoCRIMCgRuYW1lGAIgASgJEj4KCmRlZmluaXRpb24YAyABKAsyKi5taWxlbmEubWV0YWRhdGEudjEuRGVsZXRlZFRvcGljRGVmaW5pdGlvbiLcAQoWRGVsZXRlZFRvcGljRGVmaW5pdGlvbhIXCg9wYXJ0aXRpb25fY291bnQYASABKAUSGgoScmVwbGljYXRpb25fZmFjdG9yGAIgASgFEkgKB2NvbmZpZ3MYAyADKAsyNy5taWxlbmEubWV0YWRhdGEudjEuRGVsZXRlZFRvcGljRGVmaW5pdGlvbi5Db25maWdzRW50cnkSEwoLYmVndW5fcG9pbnQYBCABKAMaLgoMQ29uZmlnc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEiLwobUmVtb3ZlUmVtb3RlVG9tYnN0b25lUmVjb3JkEhAKCHRvcGljX2lkGAEgASgJYgZwcm90bzM");
 
 /**
  * The committed state of the remote log of one partition, which holds the offsets from `start_offset` to `end_offset`.
@@ -261,6 +261,14 @@ export type RemoteTombstoneRecord = Message<"milena.metadata.v1.RemoteTombstoneR
    * @generated from field: string name = 2;
    */
   name: string;
+
+  /**
+   * If set, the record is no tombstone, but has the last definition of a deleted topic until a recovery point has it. A
+   * version without this field reads a tombstone, which it removes when the topic has no objects.
+   *
+   * @generated from field: milena.metadata.v1.DeletedTopicDefinition definition = 3;
+   */
+  definition?: DeletedTopicDefinition | undefined;
 };
 
 /**
@@ -269,6 +277,48 @@ export type RemoteTombstoneRecord = Message<"milena.metadata.v1.RemoteTombstoneR
  */
 export const RemoteTombstoneRecordSchema: GenMessage<RemoteTombstoneRecord> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_remote_log_records, 4);
+
+/**
+ * A topic as it was defined when it was deleted.
+ *
+ * @generated from message milena.metadata.v1.DeletedTopicDefinition
+ */
+export type DeletedTopicDefinition = Message<"milena.metadata.v1.DeletedTopicDefinition"> & {
+  /**
+   * Number of partitions.
+   *
+   * @generated from field: int32 partition_count = 1;
+   */
+  partitionCount: number;
+
+  /**
+   * Number of replicas of the first partition.
+   *
+   * @generated from field: int32 replication_factor = 2;
+   */
+  replicationFactor: number;
+
+  /**
+   * The configs that the topic had set.
+   *
+   * @generated from field: map<string, string> configs = 3;
+   */
+  configs: { [key: string]: string };
+
+  /**
+   * Sequence number of the last recovery point that had begun before the deletion.
+   *
+   * @generated from field: int64 begun_point = 4;
+   */
+  begunPoint: bigint;
+};
+
+/**
+ * Describes the message milena.metadata.v1.DeletedTopicDefinition.
+ * Use `create(DeletedTopicDefinitionSchema)` to create a new message.
+ */
+export const DeletedTopicDefinitionSchema: GenMessage<DeletedTopicDefinition> = /*@__PURE__*/
+  messageDesc(file_milena_metadata_v1_remote_log_records, 5);
 
 /**
  * Record type 110. Removes the tombstone of a deleted topic whose objects have been deleted.
@@ -289,5 +339,5 @@ export type RemoveRemoteTombstoneRecord = Message<"milena.metadata.v1.RemoveRemo
  * Use `create(RemoveRemoteTombstoneRecordSchema)` to create a new message.
  */
 export const RemoveRemoteTombstoneRecordSchema: GenMessage<RemoveRemoteTombstoneRecord> = /*@__PURE__*/
-  messageDesc(file_milena_metadata_v1_remote_log_records, 5);
+  messageDesc(file_milena_metadata_v1_remote_log_records, 6);
 
