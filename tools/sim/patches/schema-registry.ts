@@ -26,7 +26,7 @@ export const SCHEMA_REGISTRY_BUGS: PatchedBug[] = [
   {
     bug: 'schema registry: a new leader reports a stale high watermark',
     profile: 'schema-registry',
-    patches: [{ file: 'list-offset.ts', find: 'partition.highWatermark < state.epochStartOffset', replace: 'false' }],
+    patches: [{ file: 'list-offset.ts', find: 'partition.catchUpOffset !== undefined', replace: 'false' }],
   },
   {
     bug: 'schema registry: a removed tombstone goes unnoticed',

@@ -52,7 +52,9 @@ export async function findCompactedTails(
 /** Whether the source has served a fetch from `position`, and has committed later offsets. */
 function isBehind(position: FetchPosition, part: FetchedPart): boolean {
   const isServed = part.errorCode === 0 && part.preferredReadReplica < 0 && (part.divergingEpoch?.endOffset ?? -1) < 0;
-  return isServed && position.offset < part.highWatermark && part.highWatermark <= OFFSET_MAX;
+  // A new Milena leader reports an upper bound of its high watermark, and no last stable offset.
+  const isExact = part.lastStableOffset >= 0;
+  return isServed && isExact && position.offset < part.highWatermark && part.highWatermark <= OFFSET_MAX;
 }
 
 /** Returns the source's leader epoch of the offset before `endOffset`. With another one, the logs would seem to diverge. */

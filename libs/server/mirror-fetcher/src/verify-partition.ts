@@ -34,7 +34,7 @@ export async function verifyPartition(
   request: VerifyRequest,
 ): Promise<Result<VerifyResponse>> {
   const { link, topic, partition } = verification;
-  if (partition.highWatermark < (partition.leaderState?.epochStartOffset ?? 0))
+  if (partition.catchUpOffset !== undefined)
     return failure('OFFSET_NOT_AVAILABLE', "The new leader's high watermark is not current yet.");
   const endOffset =
     request.endOffset < 0 ? Math.min(mirroredEnd(partition.log, topic), partition.highWatermark) : request.endOffset;

@@ -98,8 +98,7 @@ export class RecreatedTopics {
     const incarnation = idNow === undefined ? undefined : this.#incarnations.get(idNow);
     for (const partition of new Set(incarnation?.records.map(([each]) => each))) {
       const records = incarnation?.records.filter(([at]) => at === partition) ?? [];
-      const end = Math.max(...records.map(([, offset]) => offset + 1));
-      const found = await readToEnd(world, this.#client, { topic: name, partition }, end);
+      const found = await readToEnd(world, this.#client, { topic: name, partition });
       for (const [, offset, value] of records) {
         if (found.get(offset) === value) continue;
         const is = `${name}-${partition} holds ${found.get(offset) ?? 'nothing'} at ${offset}`;

@@ -7,7 +7,7 @@ type Position = Topics[number]['partitions'][number];
 /** A partition in a fetch session: its fetch position, and the offsets last sent to the client. */
 interface CachedPartition extends Pick<Topics[number], 'topic' | 'topicId'> {
   readonly position: Position;
-  lastSent?: { readonly highWatermark: number; readonly logStartOffset: number | undefined } | undefined;
+  lastSent?: Readonly<Record<'highWatermark' | 'lastStableOffset' | 'logStartOffset', number | undefined>> | undefined;
 }
 
 /**
@@ -75,15 +75,17 @@ export class FetchSession {
     const retained = this.#partitions.get(key);
     if (retained === undefined) return false;
     const { lastSent } = retained;
-    const { errorCode, divergingEpoch, records, highWatermark, logStartOffset, preferredReadReplica = -1 } = response;
+    const { errorCode, divergingEpoch, records, preferredReadReplica = -1 } = response;
+    const { highWatermark, lastStableOffset, logStartOffset } = response;
     const isRejected = errorCode !== 0 || (divergingEpoch ?? null) !== null || preferredReadReplica >= 0;
     const hasRecords = (records?.length ?? 0) > 0;
-    retained.lastSent = isRejected ? undefined : { highWatermark, logStartOffset };
+    retained.lastSent = isRejected ? undefined : { highWatermark, lastStableOffset, logStartOffset };
     if (hasRecords && this.#partitions.delete(key)) this.#partitions.set(key, retained);
     return (
       isRejected ||
       hasRecords ||
       lastSent?.highWatermark !== highWatermark ||
+      lastSent.lastStableOffset !== lastStableOffset ||
       lastSent.logStartOffset !== logStartOffset
     );
   }

@@ -24,6 +24,17 @@ describe('Fetch', () => {
     expect(responses).toMatchObject([{ partitions: [{ partitionIndex: 0 }] }]);
   });
 
+  it('reports no end below what earlier leaders may have acknowledged, and the real one once it is known', async () => {
+    const broker = new FakeBroker();
+    broker.onFetch = ({ entries }) => entries.map((entry) => ({ ...fetched(entry), catchUpOffset: 9 }));
+    const { sessionId, responses } = await broker.call(fetch, 18, request([first], { sessionEpoch: 0 }));
+    expect(responses[0]?.partitions).toMatchObject([{ errorCode: 0, highWatermark: 9, lastStableOffset: -1 }]);
+    const caughtUp = { highWatermark: 9, lastStableOffset: 9 };
+    broker.onFetch = ({ entries }) => entries.map((entry) => ({ ...fetched(entry), ...caughtUp }));
+    const next = await broker.call(fetch, 18, request([], { sessionId, sessionEpoch: 1, topics: [] }));
+    expect(next.responses[0]?.partitions).toMatchObject([caughtUp]);
+  });
+
   it('stops returning a topic in a session once READ is denied', async () => {
     const broker = new FakeBroker({ 'authorizer.class.name': 'any', 'allow.everyone.if.no.acl.found': 'true' });
     broker.onFetch = ({ entries }) => entries.map((entry) => fetched(entry, Buffer.from('batches')));

@@ -217,11 +217,14 @@ function partitionResponse(
   listsAborted: boolean,
   hints: LeaderHints,
 ): PartitionResponse {
+  // Consumers take these offsets for the end of the partition, so a new leader reports the highest that the end can be,
+  // and an unknown last stable offset. An error would stop KafkaJS in all partitions until the ISR is large enough.
+  const { catchUpOffset } = outcome;
   return {
     partitionIndex,
     errorCode: errorCode(outcome.error),
-    highWatermark: outcome.highWatermark,
-    lastStableOffset: outcome.lastStableOffset,
+    highWatermark: catchUpOffset ?? outcome.highWatermark,
+    lastStableOffset: catchUpOffset === undefined ? outcome.lastStableOffset : -1,
     logStartOffset: outcome.logStartOffset,
     divergingEpoch: outcome.divergingEpoch ?? null,
     currentLeader: hints.for(outcome),

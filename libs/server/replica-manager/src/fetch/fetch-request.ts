@@ -55,6 +55,8 @@ export interface FetchOutcome {
   readonly highWatermark: number;
   readonly lastStableOffset: number;
   readonly logStartOffset: number;
+  /** `Partition.catchUpOffset`: while it is set, acknowledged records may lie beyond `highWatermark`, up to here. */
+  readonly catchUpOffset?: number | undefined;
   /**
    * Set if the client's position diverges from this log: the largest epoch up to `lastFetchedEpoch` and its end offset.
    */

@@ -10,10 +10,12 @@ import type { ConsumerLocation } from './fetch-request';
  */
 export function preferredReadReplica(
   image: MetadataImage,
-  { leaderState, leader }: Partition,
+  { leaderState, leader, catchUpOffset }: Partition,
   { rack, listenerName, fetchOffset }: ConsumerLocation & { readonly fetchOffset: Offset },
 ): number | undefined {
   if (leaderState === undefined || image.broker(leader.leaderId)?.rack === rack) return undefined;
+  // A follower would present the new leader's lagging high watermark as the end of the partition.
+  if (catchUpOffset !== undefined) return undefined;
   const candidates = leaderState.isr.flatMap((id) => {
     const broker = image.broker(id);
     const follower = leaderState.follower(id);

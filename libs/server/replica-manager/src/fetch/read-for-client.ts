@@ -72,6 +72,7 @@ function fetchOutcome(
     highWatermark: partition.readableEnd('uncommitted'),
     lastStableOffset: partition.readableEnd('committed'),
     logStartOffset: partition.log.logStartOffset,
+    catchUpOffset: partition.catchUpOffset,
     abortedTransactions,
     records,
   };

@@ -9,8 +9,11 @@ import type { LeaderDeletion, RecordDeletion } from './record-deletion';
 export function deleteRecords(partition: Partition, { before }: RecordDeletion): Result<LeaderDeletion> {
   const error = partition.leaderError(NO_EPOCH);
   if (error !== undefined) return failure(error, errorInfo(error).text);
-  const { highWatermark, topicPartition, topicId } = partition;
-  const to = before === 'high-watermark' ? highWatermark : before;
+  const { highWatermark, catchUpOffset = highWatermark, topicPartition, topicId } = partition;
+  const to = before === 'high-watermark' ? catchUpOffset : before;
+  // Admin clients retry this error, unlike OFFSET_OUT_OF_RANGE.
+  if (to > highWatermark && to <= catchUpOffset)
+    return failure('LEADER_NOT_AVAILABLE', errorInfo('OFFSET_NOT_AVAILABLE').text);
   if (to < 0 || to > highWatermark)
     return failure('OFFSET_OUT_OF_RANGE', `offset ${to} is not between 0 and the high watermark ${highWatermark}`);
   const deleted = partition.deleteRecordsBefore(offset(to));

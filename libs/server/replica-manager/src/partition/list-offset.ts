@@ -38,7 +38,6 @@ export function listOffset(
     error,
     currentLeader: partition.leader,
   });
-  const state = partition.leaderState;
   const error = partition.leaderError(query.currentLeaderEpoch);
   const { isDebugging = false } = query;
   if (error !== undefined && !(isDebugging && error === 'NOT_LEADER_OR_FOLLOWER')) return failed(error);
@@ -47,10 +46,7 @@ export function listOffset(
     const boundary = BOUNDARIES[spec](partition);
     return { ...NOT_FOUND, topicPartition, ...(boundary !== undefined && positionOf(partition, boundary)) };
   }
-  // Until the high watermark reaches this leader's epoch start offset, it may be below offsets that clients already
-  // got.
-  if (!isDebugging && (state === undefined || partition.highWatermark < state.epochStartOffset))
-    return failed('OFFSET_NOT_AVAILABLE');
+  if (!isDebugging && partition.catchUpOffset !== undefined) return failed('OFFSET_NOT_AVAILABLE');
   if (spec === 'latest') return { ...NOT_FOUND, topicPartition, ...positionOf(partition, end) };
   const responded = (found: Result<TimestampedOffset | undefined>): OffsetQueryResult => {
     const lostLeadership = isDebugging ? undefined : partition.leaderError(query.currentLeaderEpoch);

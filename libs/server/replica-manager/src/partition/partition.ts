@@ -167,6 +167,15 @@ export class Partition {
   }
 
   /**
+   * The offset that a new leader's high watermark must reach to cover all that earlier leaders may have acknowledged
+   * (KIP-207). Undefined once it has, and on a follower.
+   */
+  get catchUpOffset(): Offset | undefined {
+    const state = this.leaderState;
+    return state !== undefined && state.highWatermark < state.epochStartOffset ? state.epochStartOffset : undefined;
+  }
+
+  /**
    * Returns the offset up to which consumers may read: the high watermark, or the last stable offset for `committed`.
    */
   readableEnd(isolation: Isolation): Offset {

@@ -63,7 +63,7 @@ export class ClientTraffic {
     const reference = new ReferenceClient(world, bootstrap, 'checker');
     for (const partition of partitions) {
       const keys = ['reader', 'group'].map((consumer) => keyOf(consumer, partition));
-      const values = await readToEnd(world, reference, partition, this.#reached.get(keyOf('producers', partition)));
+      const values = await readToEnd(world, reference, partition);
       this.history.concludes(partition, values);
       while (keys.some((key) => (this.#reached.get(key) ?? 0) < values.size)) await sleep(world.time.timers, 50);
     }
@@ -80,7 +80,6 @@ export class ClientTraffic {
       const sent = await producer.send(partition, records);
       if (sent.ok) {
         this.history.acked(partition, sent.value, values, name);
-        this.#reach('producers', partition, sent.value + values.length);
         if (isLast) return;
       } else {
         this.options.world.mark('a send of the client failed');

@@ -36,15 +36,11 @@ export async function fetchFrom(
   return { highWatermark: found.highWatermark, values };
 }
 
-/**
- * Reads a partition from offset 0 to its high watermark, with retries, and returns the values by offset. A new leader's
- * high watermark may lag, so it also waits until it has read up to `endMin`.
- */
+/** Reads a partition from offset 0 to its high watermark, with retries, and returns the values by offset. */
 export async function readToEnd(
   world: World,
   client: KafkaClient,
   partition: TopicPartition,
-  endMin = 0,
 ): Promise<ReadonlyMap<number, string>> {
   const values = new Map<number, string>();
   for (let next = 0; ;) {
@@ -54,7 +50,7 @@ export async function readToEnd(
       values.set(offset, value);
       next = offset + 1;
     }
-    if (fetched !== undefined && next >= Math.max(endMin, fetched.highWatermark)) return values;
+    if (fetched !== undefined && next >= fetched.highWatermark) return values;
     await client.pause(10);
   }
 }

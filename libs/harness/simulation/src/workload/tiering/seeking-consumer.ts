@@ -75,7 +75,7 @@ export class SeekingConsumer {
       const isCommitted = how.isolation === 'committed';
       // Decoded only after the checker has compared the batches, because a corrupt batch would throw.
       const visibleOffsets = isCommitted ? () => committedRecordsOf(found, fetchOffset).offsets : undefined;
-      const endOffset = isCommitted ? lastStableOffset : highWatermark;
+      const endOffset = isCommitted && lastStableOffset >= 0 ? lastStableOffset : highWatermark;
       checkFetch(history, { epoch, fetchOffset, sentMs, error, logStartOffset, endOffset, records, visibleOffsets });
       if (error === 'NONE') this.#seen = { epoch, highWatermark, lastStableOffset };
       for (const { header } of batchesOf(records)) this.#position = header.nextOffset;

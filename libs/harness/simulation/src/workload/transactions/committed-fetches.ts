@@ -25,7 +25,10 @@ export class CommittedFetches {
 
   add({ values: _values, batches, ...fetch }: FetchedTransactions): void {
     const { lastStableOffset, highWatermark, nextOffset } = fetch;
-    if (lastStableOffset > highWatermark || (batches.length > 0 && nextOffset > lastStableOffset)) {
+    if (
+      lastStableOffset > highWatermark ||
+      (batches.length > 0 && lastStableOffset >= 0 && nextOffset > lastStableOffset)
+    ) {
       this.#report('T7 last stable offset', fetch, `the records end at ${nextOffset}`);
     }
     this.#fetches.push(fetch);
@@ -44,7 +47,8 @@ export class CommittedFetches {
         const message = `the consumer got offsets [${fetch.offsets.join()}], committed are [${expected.join()}]`;
         this.#report('T5 aborted transactions of a fetch', fetch, message);
       }
-      this.#checkLastStableOffset(fetch, transactions);
+      // A new leader reports -1 until its high watermark has caught up.
+      if (fetch.lastStableOffset >= 0) this.#checkLastStableOffset(fetch, transactions);
     }
   }
 

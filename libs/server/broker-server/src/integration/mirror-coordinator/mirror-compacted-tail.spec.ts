@@ -7,7 +7,7 @@ import { CoordinatedLink } from '../../testing/coordinated-link';
 const TAIL = { from: 3, to: 5 };
 
 /** Starts a source whose fetches lack the offsets of `TAIL`. They are in leader epoch 1, and epoch 3 has begun since. */
-async function start({ policy = 'compact', isIndexed = false } = {}): Promise<CoordinatedLink> {
+async function start({ policy = 'compact', isIndexed = false, isCatchingUp = false } = {}): Promise<CoordinatedLink> {
   const fixture = await CoordinatedLink.start();
   const { source, time } = fixture;
   const elect = () => {
@@ -29,7 +29,11 @@ async function start({ policy = 'compact', isIndexed = false } = {}): Promise<Co
     ...response,
     responses: response.responses.map((topic) => ({
       ...topic,
-      partitions: topic.partitions.map((part) => ({ ...part, records: part.records && withoutTail(part.records) })),
+      partitions: topic.partitions.map((part) => ({
+        ...part,
+        lastStableOffset: isCatchingUp ? -1 : part.lastStableOffset,
+        records: part.records && withoutTail(part.records),
+      })),
     })),
   }));
   fixture.rewrite(listOffsets, (response) => ({
@@ -85,6 +89,7 @@ describe('a partition whose last batches the source has compacted away', () => {
   it.each([
     ['is not compacted', { policy: 'delete' }],
     ['has the records in its time index', { isIndexed: true }],
+    ['has a new leader that has not caught up', { isCatchingUp: true }],
   ])('skips nothing if the source %s', async (_, options) => {
     const fixture = await start(options);
     await fixture.link();
