@@ -1,4 +1,6 @@
 import type { MetadataImage } from '@milena/metadata';
+import { totalLag, type OffsetLag } from '@milena/mirror';
+import { groupBy } from '@milena/model';
 import type { Meter, MetricSample } from '@milena/platform';
 import type { LinkFetcher } from './link-fetcher';
 import type { MirroredPartition } from './mirrored-partition';
@@ -13,34 +15,28 @@ interface MetricSources {
 export function registerMirrorMetrics(meter: Meter, { image, links, partitions }: MetricSources): void {
   const byLink = (read: (totals: LinkFetcher['totals']) => number) => () =>
     Array.from(links.values(), ({ link, totals }) => ({ labels: { link: link.name }, value: read(totals) }));
-  const byTopic = (add: (total: number, mirrored: MirroredPartition) => number | undefined) => () => {
-    const samples = new Map<string, MetricSample>();
-    for (const mirrored of partitions()) {
-      const { topic, linkId } = mirrored;
-      const value = add(samples.get(topic)?.value ?? 0, mirrored);
-      if (value !== undefined)
-        samples.set(topic, { labels: { link: links.get(linkId)?.link.name ?? '', topic }, value });
-    }
-    return [...samples.values()];
-  };
+  const byTopic = (read: (ofTopic: readonly MirroredPartition[]) => number | undefined) => (): MetricSample[] =>
+    [...groupBy(partitions(), ({ topic }) => topic)].flatMap(([topic, ofTopic]) => {
+      const value = read(ofTopic);
+      const link = links.get(ofTopic[0]?.linkId ?? '')?.link.name ?? '';
+      return value === undefined ? [] : [{ labels: { link, topic }, value }];
+    });
   meter.gauge(
     'milena_mirror_lag_records',
     'Offsets that the source had at its last response and the mirror has not committed, in the partitions that this broker leads.',
-    byTopic((total, { sourceEndOffset, leader }) =>
-      sourceEndOffset < 0 ? undefined : total + Math.max(0, sourceEndOffset - leader.highWatermark),
-    ),
+    byTopic((ofTopic) => totalLag(ofTopic.map(offsetLagOf))),
   );
   meter.gauge(
     'milena_mirror_lag_seconds',
     'Time since the mirror last had all records of the source, in the most lagging partition that this broker leads.',
-    byTopic((most, mirrored) => Math.max(most, mirrored.status().lagMs / 1000)),
+    byTopic((ofTopic) => ofTopic.reduce((most, mirrored) => Math.max(most, mirrored.status().lagMs / 1000), 0)),
   );
   meter.gauge(
     'milena_mirror_stopped_partitions',
     'Mirror partitions that this broker leads, and that have stopped until an administrator resumes them.',
     byTopic(
-      (total, { leader, partition }) =>
-        total + Number(image()?.mirrorPartition(leader.topicId, partition)?.stop !== undefined),
+      (ofTopic) =>
+        ofTopic.filter(({ leader, partition }) => image()?.mirrorPartition(leader.topicId, partition)?.stop).length,
     ),
   );
   meter.total(
@@ -68,4 +64,10 @@ export function registerMirrorMetrics(meter: Meter, { image, links, partitions }
     'Mirrored offsets that were deleted to follow a truncation of the source.',
     byLink(({ truncatedOffsets }) => truncatedOffsets),
   );
+}
+
+function offsetLagOf(mirrored: MirroredPartition): OffsetLag {
+  const { sourceEndOffset, highWatermark, lagMs } = mirrored.status();
+  const lastKnown = sourceEndOffset < 0 ? undefined : Math.max(0, sourceEndOffset - highWatermark);
+  return { lastKnown, isCurrent: lagMs === 0 };
 }

@@ -150,7 +150,8 @@ export class MirroredPartition {
     const caughtUpAtMs = this.#lag.caughtUpAtMs(highWatermark);
     if (caughtUpAtMs === undefined) return Math.max(nowMs - this.#beganMs, this.#lastRecordAgeMs());
     const lagMs = nowMs - caughtUpAtMs;
-    return highWatermark >= this.sourceEndOffset && lagMs <= this.context.settings.waitMs + FRESH_MS ? 0 : lagMs;
+    const isFresh = this.isConfirmed && lagMs <= this.context.settings.waitMs + FRESH_MS;
+    return isFresh && highWatermark >= this.sourceEndOffset ? 0 : lagMs;
   }
 
   /** A new leader has no measurement. Its lag must not begin at 0, because the source may have been down for hours. */

@@ -1,5 +1,23 @@
 const SAMPLES_MAX = 32;
 
+/** The offsets by which a mirror partition is behind its source. */
+export interface OffsetLag {
+  /** As of the last contact with the source; undefined if an end offset is unknown. */
+  readonly lastKnown: number | undefined;
+  /** Whether the source is known to have no more records than at that contact. */
+  readonly isCurrent: boolean;
+}
+
+/** Adds up the lag of partitions. It is undefined if one is unknown, and instead of a 0 that may be out of date. */
+export function totalLag(partitions: readonly OffsetLag[]): number | undefined {
+  let total = 0;
+  for (const { lastKnown } of partitions) {
+    if (lastKnown === undefined) return undefined;
+    total += lastKnown;
+  }
+  return total > 0 || partitions.every(({ isCurrent }) => isCurrent) ? total : undefined;
+}
+
 /** The source's high watermark at a time. */
 interface Sample {
   readonly endOffset: number;

@@ -1,5 +1,5 @@
 import { isReadOnlyMirror, type MetadataImage } from '@milena/metadata';
-import type { LinkTopic } from '@milena/mirror';
+import { totalLag, type LinkTopic, type OffsetLag } from '@milena/mirror';
 import { NO_NODE } from '@milena/model';
 import { indexesOf } from './link-scope';
 import type { MirrorStatus } from './mirror-status';
@@ -8,6 +8,8 @@ import type { MirrorStatus } from './mirror-status';
 export interface MirrorProgress {
   /** In offsets. */
   readonly lag: number | undefined;
+  /** What `lag` is the total of. */
+  readonly partitionLags: readonly OffsetLag[];
   readonly lagMs: number | undefined;
   /** The first error; empty if there is none. */
   readonly error: string;
@@ -38,14 +40,18 @@ export function partitionProgress(
   const sourceEndOffset = isReadOnly ? status.sourceEndOffset(id, index) : known(cutover?.sourceEndOffset);
   // From a truncation on, the source has other records than the mirror.
   const sharedEnd = stop?.reason === 'source-truncated' ? stop.offset : endOffset;
-  const lag =
+  const lastKnown =
     sharedEnd === undefined || sourceEndOffset === undefined ? undefined : Math.max(0, sourceEndOffset - sharedEnd);
+  // Unlike a promotion, a failover has not checked the source.
+  const isCurrent = mirror.state === 'promoted' || (live?.lagMs === 0 && live.sourceEndOffset >= 0);
+  const partitionLags = [{ lastKnown, isCurrent }];
   const leaderless = image.partition(id, index)?.leader === NO_NODE ? 'the partition has no leader' : '';
   return {
     endOffset,
     stableOffset: known(isReadOnly ? live?.lastStableOffset : cutover?.mirrorStableOffset),
     sourceEndOffset,
-    lag,
+    lag: totalLag(partitionLags),
+    partitionLags,
     // A leader that has never reached the source cannot know that it is caught up.
     lagMs: live?.lagMs === 0 && live.sourceEndOffset < 0 ? undefined : live?.lagMs,
     error: isReadOnly ? (stop?.message ?? live?.error ?? leaderless) : '',
@@ -65,12 +71,14 @@ export function topicProgress(image: MetadataImage, status: MirrorStatus, each: 
 
 /** Adds up the counts and the lags of `parts`, and takes their highest lag in time. */
 export function totalProgress(parts: readonly MirrorProgress[]): Omit<MirrorProgress, 'error'> {
-  const sum = (field: Exclude<keyof MirrorProgress, 'error'>): number =>
-    parts.reduce((total, part) => total + (part[field] ?? 0), 0);
-  const isKnown = (field: 'lag' | 'lagMs'): boolean => parts.every((part) => part[field] !== undefined);
+  const sum = (field: keyof MirrorProgress & `${string}Count`): number =>
+    parts.reduce((total, part) => total + part[field], 0);
+  const partitionLags = parts.flatMap((part) => part.partitionLags);
+  const hasLagMs = parts.every(({ lagMs }) => lagMs !== undefined);
   return {
-    lag: isKnown('lag') ? sum('lag') : undefined,
-    lagMs: isKnown('lagMs') ? parts.reduce((most, { lagMs = 0 }) => Math.max(most, lagMs), 0) : undefined,
+    lag: totalLag(partitionLags),
+    partitionLags,
+    lagMs: hasLagMs ? parts.reduce((most, { lagMs = 0 }) => Math.max(most, lagMs), 0) : undefined,
     stoppedPartitionCount: sum('stoppedPartitionCount'),
     missedOffsetCount: sum('missedOffsetCount'),
     truncatedOffsetCount: sum('truncatedOffsetCount'),

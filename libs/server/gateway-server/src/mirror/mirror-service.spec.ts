@@ -260,6 +260,36 @@ describe('mirror topics', () => {
     expect(mirrorLink).not.toHaveProperty('lag');
   });
 
+  it.each([
+    ['0 while the source confirms it', [90, 0], [90, 0], { topic: '0', partitions: ['0', '0'] }],
+    ['none if a 0 is out of date', [90, 0], [90, 60_000], { topic: undefined, partitions: ['0', undefined] }],
+    ['the last known one otherwise', [95, 60_000], [90, 60_000], { topic: '5', partitions: ['5', undefined] }],
+  ])('have as their lag %s', async (_, first, second, expected) => {
+    const statuses = [first, second].map(([sourceEndOffset, lagMs], index) =>
+      status(1, index, { sourceEndOffset: sourceEndOffset!, lagMs: lagMs! }),
+    );
+    const fixture = await cluster(leads(...statuses));
+    const { mirrorTopics } = await fixture.call('MirrorService/ListMirrorTopics', { parent: name });
+    const { mirrorPartitions } = await fixture.call('MirrorService/ListMirrorPartitions', { parent: name });
+    const lags = (items: unknown) => (items as { lag?: string }[]).map(({ lag }) => lag);
+    expect({ topic: lags(mirrorTopics)[0], partitions: lags(mirrorPartitions).slice(0, 2) }).toEqual(expected);
+    const caughtUp = await fixture.call('MirrorService/ListMirrorTopics', { parent: name, filter: 'lag = 0' });
+    expect(lags(caughtUp.mirrorTopics ?? [])).toEqual(expected.topic === '0' ? ['0'] : []);
+  });
+
+  it.each([
+    ['promoted', '0'],
+    ['failed-over', undefined],
+  ] as const)('that were %s without a known lag have the lag %s', async (state, lag) => {
+    const fixture = await cluster();
+    const cutover = { mirrorEndOffset: 7, sourceEndOffset: 7, mirrorStableOffset: 7 };
+    const stored = { type: 'MirrorPartitionRecord', topicId: testUuid(1), ...INITIAL_MIRROR_PARTITION, cutover };
+    const partitions = [0, 1].map((partitionId) => ({ ...stored, partitionId }) as unknown as MetadataRecord);
+    fixture.log.commit([mirror(1, { state, firstWritableEpoch: 6 }), ...partitions]);
+    const { mirrorTopics } = await fixture.call('MirrorService/ListMirrorTopics', { parent: name });
+    expect((mirrorTopics as { lag?: string }[])[0]?.lag).toBe(lag);
+  });
+
   it('are failed over with the offsets that are known, although a broker is down', async () => {
     const fixture = await cluster(leader);
     const requests = accepted(fixture, changeMirrorStateRpc);

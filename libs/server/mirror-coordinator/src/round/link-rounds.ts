@@ -62,9 +62,7 @@ export class LinkRounds {
     const optional = OPTIONAL_STEPS.filter(({ isEnabled }) => isEnabled(link)).map(({ name }) => name);
     this.report.retain(isSyncing(link) ? [...SYNC_STEPS, ...optional] : ['end-offsets', 'tombstones', 'late-topics']);
     const [reached] = await Promise.all([
-      link.state === 'paused'
-        ? success(undefined)
-        : round.sourceClients.use(link, (client) => this.#readSource({ ...round, client })),
+      round.sourceClients.use(link, (client) => this.#readSource({ ...round, client })),
       this.#step(round, 'tombstones', (step) => checkTombstones(step, linkTopics(step.image(), link.id))),
     ]);
     this.#hasSynced = isSyncing(link) && reached.ok;
@@ -85,14 +83,19 @@ export class LinkRounds {
       this.#step(round, 'end-offsets', (step) =>
         this.sourceEnds.update(step, source.value, linkTopics(image(), link.id)),
       ),
-      isSyncing(link)
-        ? this.#sync(round, source.value)
-        : this.#step(round, 'late-topics', (step) => reportLateTopics(step, source.value)),
+      this.#followTopics(round, source.value),
     ]);
     // The old metadata of one broker may be the cause.
     const { errors, warnings } = this.report;
     if (errors.length > 0 || warnings.some(({ kind }) => kind === 'topic-skipped')) client.pool.rotate();
     return success(undefined);
+  }
+
+  async #followTopics(round: Round, source: SourceCluster): Promise<void> {
+    if (isSyncing(round.link)) await this.#sync(round, source);
+    // A paused link reads only the end offsets, for its lag.
+    else if (round.link.state !== 'paused')
+      await this.#step(round, 'late-topics', (step) => reportLateTopics(step, source));
   }
 
   /** The steps run side by side, so that one which waits for a hung broker does not hold up the others. */

@@ -141,6 +141,16 @@ describe('the coordinator of a link', () => {
     expect(fixture.mirror('later')?.state).toBe('mirroring');
   });
 
+  it("follows the source's end offsets while the link is paused", async () => {
+    const fixture = await CoordinatedLink.start();
+    await fixture.link();
+    fixture.change({ action: 'pause' });
+    await fixture.rounds();
+    await fixture.source.produced(1, ['d', 'e']);
+    await fixture.rounds(2);
+    expect(fixture.status).toMatchObject({ sourceEnds: [{ endOffsets: [5] }], warnings: [] });
+  });
+
   it('tests a source, and rejects an unreachable one and its own cluster', async () => {
     const fixture = await CoordinatedLink.start();
     const request = { connection: LINK.settings.connection, topics: { include: ['ev.*'], exclude: [] } };

@@ -112,6 +112,7 @@ describe('fetching a mirror partition', () => {
     fixture.changeMirror({ state: 'paused' });
     await time.advance(10);
     await write('a');
+    expect(status().lagMs).toBeGreaterThan(0);
     await time.advance(5_000);
     expect(status()).toMatchObject({ logEndOffset: 0, error: '' });
     expect(status().lagMs).toBeGreaterThanOrEqual(5_000);
