@@ -38,7 +38,7 @@ export async function makePlan(
     kafkaProperties(node, version).has(key) || overrides.some(({ name }) => name === key);
   const findings = [...defaultFindings(nodes, version, isSet)];
   const brokers: ConfiguredBroker[] = [];
-  const hasAcls = source.records.some(({ type }) => type === 'AccessControlEntryRecord');
+  const acls = source.records.filter((record) => record.type === 'AccessControlEntryRecord');
   let server: ServerConfig | undefined;
   for (const node of nodes) {
     const converted = convertConfig(node, controllers, version);
@@ -46,9 +46,9 @@ export async function makePlan(
     await replaceFile(disk, path, configText(converted, overrides));
     const loaded = loadNewConfig(path, environment);
     findings.push(...converted.findings, ...(loaded.ok ? loaded.warnings.map(note) : loaded.problems.map(blocker)));
+    if (loaded.ok) findings.push(...weakerSecurity(loaded.config, acls));
     if (!node.isBroker) continue;
     if (loaded.ok) server ??= loaded.config.server;
-    if (loaded.ok) findings.push(...weakerSecurity(loaded.config, { hasAcls }));
     // The broker replaces these listeners when it registers, before it is unfenced.
     const listeners = (loaded.ok ? loaded.config.listeners.clients : []).map(
       ({ name, advertised, securityProtocol }) => ({ name, ...advertised, securityProtocol }),

@@ -1,22 +1,53 @@
 import { servicesUseTls, type NodeConfig } from '@milena/config';
-import { blocker, note, type Finding } from '../finding';
+import type { ServerConfig } from '@milena/config-schema';
+import type { Acl } from '@milena/metadata';
+import { blocker, type Finding } from '../finding';
 
-/** Yields the ways in which a broker's new configuration is valid, but protects less than Kafka did. */
-export function* weakerSecurity(config: NodeConfig, kafka: { readonly hasAcls: boolean }): Iterable<Finding> {
+const ANONYMOUS = 'User:ANONYMOUS';
+
+/** Yields the ways in which a node's new configuration is valid, but protects less than Kafka did with these ACLs. */
+export function* weakerSecurity(config: NodeConfig, acls: readonly Acl[]): Iterable<Finding> {
   const { server, listeners, security } = config;
-  const broker = `broker ${config.nodeId}`;
+  const { peer, controller } = listeners;
+  const node = `node ${config.nodeId}`;
   // Kafka may have had its authorizer from --override, from the environment, or from another file.
-  if (kafka.hasAcls && !server.isGiven('authorizer.class.name')) {
+  if (peer !== undefined && acls.length > 0 && !server.isGiven('authorizer.class.name')) {
     const hint = 'set it as Kafka had it, or to an empty value if Kafka did not enforce its ACLs';
-    yield blocker(`the cluster has ACLs, but the file of ${broker} has no authorizer.class.name; ${hint}`);
+    yield blocker(`the cluster has ACLs, but the file of ${node} has no authorizer.class.name; ${hint}`);
   }
   // Without this key, the validation of the file rejects an open listener on the network.
   if (!server.boolean('allow.unauthenticated.network.access')) return;
-  const name = listeners.peer?.name;
-  if (name === undefined || servicesUseTls(config, name)) return;
-  const exposure = `any process that reaches the listener ${name} of ${broker} could act as a broker and read all records`;
-  if (security(name).hasSasl)
-    yield blocker(`Milena's nodes do not use SASL with each other, so ${exposure}; map the controller listener to SSL`);
-  else if (server.string('authorizer.class.name') !== '')
-    yield note(`ACLs do not apply between Milena's nodes, so ${exposure}; use TLS or a firewall`);
+  for (const name of [peer?.name, controller?.name]) {
+    if (name === undefined || servicesUseTls(config, name)) continue;
+    const exposure = `any process that reaches the listener ${name} of ${node} could act as a broker`;
+    if (security(name).hasSasl)
+      yield blocker(
+        `Milena's nodes do not use SASL with each other, so ${exposure}; map the controller listener to SSL`,
+      );
+    else if (!allowsAnyProcess(server, acls)) {
+      const hint = `map the listener to SSL, or, if a firewall protects it, allow CLUSTER_ACTION for ${ANONYMOUS} from every host`;
+      yield blocker(`ACLs do not apply between Milena's nodes, so ${exposure}, which Kafka denied; ${hint}`);
+    }
+  }
+}
+
+/** Whether Kafka let an unauthenticated process on every host act as a broker. */
+function allowsAnyProcess(server: ServerConfig, acls: readonly Acl[]): boolean {
+  if (server.string('authorizer.class.name') === '') return true;
+  if (
+    server
+      .string('super.users')
+      .split(';')
+      .some((user) => user.trim() === ANONYMOUS)
+  )
+    return true;
+  const ofCluster = acls.filter(({ resourceType }) => resourceType === 'CLUSTER');
+  if (ofCluster.length === 0) return server.boolean('allow.everyone.if.no.acl.found');
+  const applying = ofCluster.filter(
+    ({ principal, operation }) =>
+      [ANONYMOUS, 'User:*'].includes(principal) && ['ALL', 'CLUSTER_ACTION'].includes(operation),
+  );
+  return (
+    applying.some(({ host }) => host === '*') && applying.every(({ permissionType }) => permissionType === 'ALLOW')
+  );
 }
