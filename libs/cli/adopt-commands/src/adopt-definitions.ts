@@ -8,7 +8,10 @@ export function addAdopt(program: MilenaCommand, { environment }: ProgramContext
     .description('Turn a stopped Apache Kafka cluster into a Milena cluster in place; a dry run unless --execute')
     .example('Plan the adoption of a stopped Kafka node', 'milena adopt --plan adoption --config server.properties')
     .example('Adopt the nodes of this machine', 'milena adopt --plan adoption --execute')
-    .example('List what an undo would not give back to Kafka', 'milena adopt --undo --plan adoption')
+    .example(
+      'Check what an undo would give back to Kafka',
+      'milena adopt --undo --plan adoption --config server.properties',
+    )
     .requiredOption('--plan <directory>', 'Plan directory: written with --config, read without it')
     .option('--config <file>', "Kafka's server.properties; repeat it for every broker and controller", repeated, [])
     .option('--controllers <voters>', 'From ZooKeeper: the brokers that also become controllers, as id@host:port,...')

@@ -80,6 +80,7 @@ export type { ZnodeChange, ZnodeTransactionRecord } from './znodes/znode-records
 export type { ZnodeLookup, ZnodesEditor } from './znodes/znodes-editor';
 export { noZnodes, type ZnodesImage } from './znodes/znodes-image';
 export { ACL_CODES, aclKey, aclText, CLUSTER_RESOURCE, KAFKA_ACL_CODES, type Acl } from './acls/acl';
+export { aclZnodeProblem } from './acls/acl-znode-problem';
 export { ALL_ACLS, coversName, isAclFilter, matchesAcl, type AclFilter } from './acls/acl-filter';
 export { numberedAcl, parseAcl, parseKafkaAcl, readAcl, type NumberedAcl } from './acls/acl-forms';
 export { listenerToWire, featureToWire, featureFromWire } from './codec/node-values';

@@ -8,6 +8,7 @@ import {
   timestampMs,
   type OffsetAndEpoch,
   type Result,
+  type Uuid,
 } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import { encodeBatch } from '@milena/record-batch';
@@ -30,12 +31,13 @@ const MISSING_BYTES_MAX = 256 * 1024 * 1024;
 export async function appendKafkaMetadata(
   disk: Disk,
   directories: readonly string[],
-  changes: { readonly records: readonly MetadataRecord[]; readonly nowMs: number },
+  changes: { readonly records: readonly MetadataRecord[]; readonly nowMs: number; readonly newId: () => Uuid },
 ): Promise<Result<void>> {
   try {
     const logs = directories.map((directory) => openKafkaLog(disk, directory));
     const best = mostComplete(logs);
-    const appended = batches(handoverRecords(new KafkaImage(disk, best), changes.records), best.end, changes.nowMs);
+    const values = handoverRecords(new KafkaImage(disk, best), changes.records, changes.newId);
+    const appended = batches(values, best.end, changes.nowMs);
     const plans = logs.map((log) => ({ log, missing: missingBatches(disk, best, log.end) }));
     const apart = plans.filter(({ missing }) => missing === undefined).map(({ log }) => log.directory);
     if (apart.length * 2 >= logs.length) {

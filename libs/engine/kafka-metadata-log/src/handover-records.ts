@@ -2,11 +2,13 @@ import { MalformedInput } from '@milena/bytes';
 import {
   configResourceTypeOnWire,
   leaderRecoveryStateOnWire,
+  type ClientRecord,
   type MetadataRecord,
   type PartitionRecord,
   type PartitionState,
 } from '@milena/metadata';
-import { isSameList, NO_NODE } from '@milena/model';
+import { isSameList, NO_NODE, type Uuid } from '@milena/model';
+import { settingRecords } from './handover-settings';
 import type { KafkaImage } from './kafka-image';
 import { decodeKafkaRecord, encodeKafkaRecord } from './records/kafka-record';
 
@@ -16,11 +18,11 @@ const ELR_LEVEL = 23;
 
 /**
  * Converts Milena's records to encoded Kafka records, and applies them to `image`. Supports TopicRecord,
- * RemoveTopicRecord, PartitionRecord (whose epochs are lower bounds), ConfigRecord and ProducerIdsRecord. Topics,
- * partitions and producer ids that are already as requested yield no record. Throws MalformedInput for another type,
- * and for a record that Kafka could not replay.
+ * RemoveTopicRecord, PartitionRecord (whose epochs are lower bounds), ConfigRecord, ProducerIdsRecord, and one change of
+ * each ACL, quota and SCRAM credential. Topics, partitions, ACLs and producer ids that are already as requested yield no
+ * record. Throws MalformedInput for another type, and for a record that Kafka could not replay.
  */
-export function handoverRecords(image: KafkaImage, records: readonly MetadataRecord[]): Buffer[] {
+export function handoverRecords(image: KafkaImage, records: readonly MetadataRecord[], newId: () => Uuid): Buffer[] {
   const values: Buffer[] = [];
   const append = (value: Buffer | undefined): void => {
     if (value === undefined) return;
@@ -29,8 +31,16 @@ export function handoverRecords(image: KafkaImage, records: readonly MetadataRec
   };
   // Otherwise the new records would be part of the open transaction, which Kafka aborts.
   if (image.hasOpenTransaction) append(encodeKafkaRecord({ type: 'AbortTransactionRecord', reason: null }, 0));
-  for (const record of records) append(kafkaValue(image, record));
+  const aclIds = { existing: image.settings.aclIds(), newId };
+  for (const record of records) {
+    if (!isClientRecord(record)) append(kafkaValue(image, record));
+    else for (const each of settingRecords(record, aclIds)) append(encodeKafkaRecord(each, 0));
+  }
   return values;
+}
+
+function isClientRecord(record: MetadataRecord): record is ClientRecord {
+  return /^(ClientQuota|(Remove)?(AccessControlEntry|UserScramCredential))Record$/.test(record.type);
 }
 
 function kafkaValue(image: KafkaImage, record: MetadataRecord): Buffer | undefined {

@@ -50,7 +50,8 @@ function cluster(logs: Buffer[], snapshot: Buffer | null = readFileSync(join(FIX
   return {
     disk,
     read,
-    append: (records: MetadataRecord[]) => appendKafkaMetadata(disk, directories, { records, nowMs: 1 }),
+    append: (records: MetadataRecord[]) =>
+      appendKafkaMetadata(disk, directories, { records, nowMs: 1, newId: () => 'AAAAAAAAAAAAAAAAAAAAEA' }),
   };
 }
 
@@ -173,6 +174,29 @@ describe('appendKafkaMetadata', () => {
         expect(read([directory]).records).toEqual(expect.arrayContaining([changed, producerIds(50_000)]));
       }
     }
+  });
+
+  it('removes and adds ACLs, quotas and SCRAM credentials, also when it is repeated', async () => {
+    const { read, append } = cluster([LOG]);
+    const { records } = read();
+    const acl = records.find((each) => each.type === 'AccessControlEntryRecord')!;
+    const scram = records.find((each) => each.type === 'UserScramCredentialRecord')!;
+    const changes: MetadataRecord[] = [
+      { ...acl, type: 'RemoveAccessControlEntryRecord' },
+      { ...acl, principal: 'User:bob' },
+      { type: 'RemoveUserScramCredentialRecord', user: 'alice', mechanism: 'SCRAM-SHA-256' },
+      { ...scram, user: 'bob' },
+      { type: 'ClientQuotaRecord', entity: { user: null }, key: 'producer_byte_rate' },
+      { type: 'ClientQuotaRecord', entity: { ip: '10.0.0.1' }, key: 'connection_creation_rate', value: 7 },
+    ];
+    for (let round = 0; round < 2; round += 1) expect((await append(changes)).ok).toBe(true);
+    const lines = read().records.flatMap(line);
+    expect(lines.filter((each) => /^(acl|quota|scram)/.test(each)).sort()).toEqual([
+      'acl TOPIC LITERAL orders User:bob * READ ALLOW',
+      'acl TOPIC PREFIXED secret- User:alice * READ DENY',
+      'quota ip=10.0.0.1 connection_creation_rate=7',
+      'scram bob SCRAM-SHA-256 4096',
+    ]);
   });
 
   it('never lowers an epoch or the next producer id', async () => {

@@ -54,6 +54,16 @@ export class KafkaSettings {
     this.#configs.delete(configResourceKey({ type: 'TOPIC', name }));
   }
 
+  /** Returns the ids of the ACLs by their `aclKey`. */
+  aclIds(): ReadonlyMap<string, readonly Uuid[]> {
+    const ids = new Map<string, Uuid[]>();
+    for (const [id, acl] of this.#acls) {
+      const key = aclKey(readAcl(acl));
+      ids.set(key, [...(ids.get(key) ?? []), id]);
+    }
+    return ids;
+  }
+
   /** Milena's records. An ACL that Milena cannot enforce throws, because omitting it could grant access. */
   *records(): Iterable<MetadataRecord> {
     for (const configs of this.#configs.values()) yield* configs.values();

@@ -1,5 +1,7 @@
 // Acceptance of `milena adopt`: Apache Kafka writes, Milena adopts and writes more, and Kafka takes everything back.
 import { deepStrictEqual } from 'node:assert';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { kafkaTool } from '../clients/kafka-tools.ts';
 import { partitionsOf } from '../clients/kcat.ts';
 import { Cluster, milena, runMilena, type ClusterProcess } from '../cluster.ts';
@@ -26,15 +28,14 @@ export async function adoptAndUndo(mode: MetadataMode, note: (text: string) => v
     await adopted.seesBrokers(3, 120_000);
     deepStrictEqual(await readEverything(kafka), before);
     for (const verification of [/^broker list/, /^topic describe/, /^group list/]) await manual(kafka, verification);
-    await expectQuota(kafka);
+    await expectQuota(kafka, 1048576);
     const running = await manual(kafka, /--undo.*--execute/, { anyExit: true });
     expect(running.code === 1 && /in use/.test(running.stdout + running.stderr), 'the undo accepted a running cluster');
     const written = await useMilena(kafka, adopted);
     await undo(kafka);
     await kafka.start();
-    // The ACL that was created in Milena does not go back, as the dry run said.
-    deepStrictEqual(await readEverything(kafka), { ...written, acls: before.acls });
-    await expectQuota(kafka);
+    deepStrictEqual(await readEverything(kafka), written);
+    await expectQuota(kafka, 2097152);
     await writeRecords(kafka, 'kafka-again');
     const last = await readEverything(kafka);
     const plain = last.records.plain!.length;
@@ -89,6 +90,7 @@ async function useMilena(kafka: KafkaCluster, adopted: Cluster) {
   adopted.restart('broker', former);
   await changeMetadata(kafka);
   const written = await readEverything(kafka);
+  deepStrictEqual(written.validPasswords, ['alice:alice-secret', 'carol:new-secret', 'erin:new-secret']);
   for (const { id } of kafka.nodes) adopted.signal('broker', id, 'SIGTERM');
   for (const { id } of kafka.nodes) await adopted.exited('broker', id, 120_000);
   return written;
@@ -96,15 +98,20 @@ async function useMilena(kafka: KafkaCluster, adopted: Cluster) {
 
 async function undo(kafka: KafkaCluster) {
   const { stdout } = await manual(kafka, /--undo(?!.*--execute)/);
-  const lost = stdout.split('\n').filter((line) => /only in Milena|applies again|returns to|was raised/.test(line));
-  expect(lost.length === 1 && lost[0]!.includes('User:bob'), `the dry run must list only the new ACL:\n${stdout}`);
+  expect(!/does not go back|was raised/.test(stdout), `the dry run lists a change that is lost:\n${stdout}`);
+  const file = join(kafka.directory, 'adoption', 'node-1.properties');
+  const unchanged = readFileSync(file, 'utf8');
+  writeFileSync(file, `${unchanged}log.retention.hours=-1\n`);
+  const blocked = await manual(kafka, /--undo.*--execute/, { anyExit: true });
+  expect(blocked.code === 1 && blocked.stdout.includes('log.retention.hours differs'), 'the undo reverted a retention');
+  writeFileSync(file, unchanged);
   await manual(kafka, /--undo.*--execute/);
   await manual(kafka, /--undo.*--execute/);
   const again = await manual(kafka, /^(?!.*--(undo|config)).*--execute/, { anyExit: true });
   expect(again.code === 1, 'a plan from before the undo was executed again');
 }
 
-async function expectQuota({ bootstrap }: KafkaCluster) {
+async function expectQuota({ bootstrap }: KafkaCluster, rate: number) {
   const users = await kafkaTool('kafka-configs', bootstrap, '--describe', '--user', 'alice');
-  expect(users.includes('producer_byte_rate=1048576'), `the quota is missing: ${users}`);
+  expect(users.includes(`producer_byte_rate=${rate}`), `the quota is missing: ${users}`);
 }

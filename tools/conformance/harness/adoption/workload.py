@@ -1,7 +1,7 @@
 """Writes to a cluster, or prints what it holds as JSON.  workload.py create|write|change|read BOOTSTRAP ARGUMENT
 
-create: topics, ACLs and a SCRAM user.  write LABEL: records and group offsets.
-change: creates, deletes, grows and configures topics, and adds an ACL.  read SASL_BOOTSTRAP: everything.
+create: topics, ACLs and SCRAM users.  write LABEL: records and group offsets.
+change: creates, deletes, grows and configures topics, and changes ACLs, users and a broker config.  read SASL_BOOTSTRAP: everything.
 """
 import json
 import sys
@@ -16,6 +16,8 @@ admin = a.AdminClient(base)
 TIMEOUT = 90
 # Its Java hash code is negative, for which a wrong formula chooses another partition of __consumer_offsets than Kafka.
 GROUP = 'consumers'
+REVOKED = (a.ResourceType.TOPIC, 'transactional', a.ResourcePatternType.LITERAL, 'User:alice', '*', a.AclOperation.READ, a.AclPermissionType.ALLOW)
+SCRAM = a.ScramMechanism.SCRAM_SHA_256
 
 
 def results(futures):
@@ -35,6 +37,24 @@ def wait_for_full_isr():
         time.sleep(0.3)
 
 
+def set_password(user, password):
+    change = a.UserScramCredentialUpsertion(user, a.ScramCredentialInfo(SCRAM, 4096), password) if password else a.UserScramCredentialDeletion(user, SCRAM)
+    results(admin.alter_user_scram_credentials([change]))
+
+
+def is_valid(settings):
+    errors = []
+    client = Producer({**base, **settings, 'log_level': 0, 'error_cb': errors.append})
+    deadline = time.monotonic() + TIMEOUT
+    while not any(error.code() == KafkaError._AUTHENTICATION for error in errors):
+        assert time.monotonic() < deadline, errors
+        try:
+            return bool(client.list_topics(timeout=0.5))
+        except KafkaException:
+            client.poll(0)
+    return False
+
+
 def create():
     wait_for_full_isr()
     compacted = {'cleanup.policy': 'compact', 'segment.ms': '100', 'min.cleanable.dirty.ratio': '0.01'}
@@ -42,8 +62,11 @@ def create():
     results(admin.create_topics([*topics, a.NewTopic('compacted', 1, 3, config=compacted)]))
     acls = [(a.ResourceType.TOPIC, 'plain', a.ResourcePatternType.LITERAL), (a.ResourceType.GROUP, 'alice-', a.ResourcePatternType.PREFIXED)]
     results(admin.create_acls([a.AclBinding(*acl, 'User:alice', '*', a.AclOperation.READ, a.AclPermissionType.ALLOW) for acl in acls]))
-    scram = a.ScramCredentialInfo(a.ScramMechanism.SCRAM_SHA_256, 4096)
-    results(admin.alter_user_scram_credentials([a.UserScramCredentialUpsertion('alice', scram, b'alice-secret')]))
+    results(admin.create_acls([a.AclBinding(*REVOKED)]))
+    set_password('alice', b'alice-secret')
+    for user in ['carol', 'dave', 'erin']:
+        set_password(user, b'old-secret')
+    set_password('erin', None)  # Kafka leaves an empty znode
 
 
 def write():
@@ -79,6 +102,11 @@ def change():
     retention = a.ConfigEntry('retention.ms', '86400000', incremental_operation=a.AlterConfigOpType.SET)
     results(admin.incremental_alter_configs([a.ConfigResource('topic', 'plain', incremental_configs=[retention])]))
     results(admin.create_acls([a.AclBinding(a.ResourceType.TOPIC, 'created', a.ResourcePatternType.LITERAL, 'User:bob', '*', a.AclOperation.READ, a.AclPermissionType.ALLOW)]))
+    results(admin.delete_acls([a.AclBindingFilter(*REVOKED)]))
+    for user, password in [('carol', b'new-secret'), ('dave', None), ('erin', b'new-secret')]:
+        set_password(user, password)
+    retention = a.ConfigEntry('log.retention.ms', '-1', incremental_operation=a.AlterConfigOpType.SET)
+    results(admin.incremental_alter_configs([a.ConfigResource('broker', '1', incremental_configs=[retention])]))
     time.sleep(2)  # until every broker has the new partitions, so that the producer does not see old metadata
     errors = []
     producer = Producer({**base, 'enable.idempotence': True, 'on_delivery': lambda error, _: error and errors.append(error)})
@@ -114,6 +142,8 @@ def read():
     [group] = results(admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(GROUP)], request_timeout=TIMEOUT))
     every_acl = a.AclBindingFilter(a.ResourceType.ANY, None, a.ResourcePatternType.ANY, None, None, a.AclOperation.ANY, a.AclPermissionType.ANY)
     [config] = results(admin.describe_configs([a.ConfigResource('topic', 'plain')]))
+    [broker] = results(admin.describe_configs([a.ConfigResource('broker', '1')]))
+    passwords = [('alice', 'alice-secret'), ('carol', 'old-secret'), ('carol', 'new-secret'), ('dave', 'old-secret'), ('erin', 'new-secret')]
     as_alice = a.AdminClient({**base, **alice})
     print(json.dumps({
         'partitions': counts,
@@ -122,6 +152,8 @@ def read():
         'offsets': sorted([each.topic, each.partition, each.offset] for each in group.topic_partitions),
         'acls': sorted(map(str, admin.describe_acls(every_acl).result())),
         'retentionMs': config['retention.ms'].value,
+        'brokerRetentionMs': broker['log.retention.ms'].value,
+        'validPasswords': [f'{user}:{password}' for user, password in passwords if is_valid({**alice, 'sasl.username': user, 'sasl.password': password})],
         'topicsOfAlice': sorted(as_alice.list_topics(timeout=TIMEOUT).topics),
         'recordsOfAlice': len(records('plain', counts['plain'], alice)),
     }))

@@ -9,7 +9,8 @@ import type { KafkaCluster } from './kafka-cluster.ts';
 export interface ClusterContent {
   /** By topic. */
   records: Record<string, unknown[]>;
-  acls: string[];
+  /** As `user:password`. */
+  validPasswords: string[];
 }
 
 const workload = (...args: string[]) =>
@@ -18,14 +19,17 @@ const workload = (...args: string[]) =>
 /** Writes idempotent, compacted, committed and aborted records whose values start with `label`, and commits offsets. */
 export const writeRecords = ({ bootstrap }: KafkaCluster, label: string) => workload('write', bootstrap, label);
 
-/** Creates, deletes, grows and configures topics, writes to the new partitions, and adds an ACL for User:bob. */
-export const changeMetadata = ({ bootstrap }: KafkaCluster) => workload('change', bootstrap, '');
+const setQuota = ({ bootstrap }: KafkaCluster, rate: number) =>
+  kafkaTool('kafka-configs', bootstrap, '--alter', '--add-config', `producer_byte_rate=${rate}`, '--user', 'alice');
 
-/** Creates topics, ACLs, a SCRAM user and a quota, and writes the first records. */
+/** Creates, deletes, grows and configures topics, writes to the new partitions, and changes ACLs, users and the quota. */
+export const changeMetadata = (cluster: KafkaCluster) =>
+  Promise.all([workload('change', cluster.bootstrap, ''), setQuota(cluster, 2097152)]);
+
+/** Creates topics, ACLs, SCRAM users and a quota, and writes the first records. */
 export async function populate(cluster: KafkaCluster) {
   await workload('create', cluster.bootstrap, '');
-  const quota = ['--alter', '--add-config', 'producer_byte_rate=1048576', '--user', 'alice'];
-  await Promise.all([kafkaTool('kafka-configs', cluster.bootstrap, ...quota), writeRecords(cluster, 'kafka')]);
+  await Promise.all([setQuota(cluster, 1048576), writeRecords(cluster, 'kafka')]);
 }
 
 /** Waits for full ISRs, then returns every record with its offset, the group offsets, the ACLs and what the user sees. */

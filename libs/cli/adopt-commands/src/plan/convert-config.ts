@@ -74,6 +74,19 @@ export function kafkaProperties({ properties }: KafkaNode, version: KafkaMajorVe
   return converted;
 }
 
+/** The security protocol of each of a converted configuration's `listeners`, by upper-case name. */
+export function listenerProtocols(properties: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  const pairs = (text: string | undefined) => listItems(text?.toUpperCase()).map((item) => item.split(':'));
+  const map = pairs(properties.get(PROTOCOL_MAP) ?? KAFKA_PROTOCOL_MAP);
+  return new Map(
+    // Only a controller listener may be missing from the map.
+    pairs(properties.get('listeners')).map(([name = '']) => [
+      name,
+      map.find(([each]) => each === name)?.[1] ?? 'PLAINTEXT',
+    ]),
+  );
+}
+
 function isRetained(key: string, text: string): boolean {
   // Without these keys, clients with a token fail to authenticate, which is safe.
   if (key.startsWith('delegation.token.')) return false;

@@ -1,9 +1,11 @@
+import type { KafkaLevel } from '@milena/kafka-metadata-log';
 import { createSnapshotDelta, emptyImage, type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { ZERO_OFFSET } from '@milena/model';
 
 /** The place where a stopped Kafka cluster has its metadata: ZooKeeper, or the logs of its controllers. */
 export interface KafkaStore {
   readonly image: MetadataImage;
+  readonly level: KafkaLevel;
   /** Applies records to the stored metadata. Throws a CommandFailure; the undo can then be repeated. */
   write(records: readonly MetadataRecord[]): Promise<void>;
 }

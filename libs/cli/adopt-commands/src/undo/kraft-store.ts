@@ -1,5 +1,8 @@
+import { randomBytes } from 'node:crypto';
 import { CommandFailure } from '@milena/cli-runtime';
 import { appendKafkaMetadata, readKafkaMetadata } from '@milena/kafka-metadata-log';
+import { METADATA_VERSION_FEATURE } from '@milena/metadata';
+import { randomUuid } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import { copyLog } from './copy-log';
 import { imageOf, type KafkaStore } from './kafka-store';
@@ -15,12 +18,17 @@ export function kraftStore(disk: Disk, planDir: string, controllers: ReadonlyMap
   if (!read.ok) throw new CommandFailure(1, read.error.message);
   return {
     image: imageOf(read.value.records),
+    level: read.value.features.get(METADATA_VERSION_FEATURE) ?? 0,
     async write(records) {
       for (const [id, directory] of controllers) {
         await copyLog(disk, { from: keptKafkaLog(directory), to: updatedKafkaLog(planDir, id) });
       }
       const copies = [...controllers.keys()].map((id) => updatedKafkaLog(planDir, id));
-      const appended = await appendKafkaMetadata(disk, copies, { records, nowMs: Date.now() });
+      const appended = await appendKafkaMetadata(disk, copies, {
+        records,
+        nowMs: Date.now(),
+        newId: () => randomUuid(randomBytes),
+      });
       if (!appended.ok) throw new CommandFailure(1, appended.error.message);
     },
   };

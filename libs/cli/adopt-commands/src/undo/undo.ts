@@ -12,6 +12,7 @@ import { nodeState } from '../node/kept-files';
 import { withLocks } from '../node/with-locks';
 import { planRecords, readPlan, type AdoptionPlan, type PlannedNode } from '../plan/adoption-plan';
 import { readPropertiesFile } from '../plan/kafka-node';
+import { configFileBlockers } from './config-file-blockers';
 import { controllerDirectories } from './controller-directories';
 import { copyLog } from './copy-log';
 import { imageOf, type KafkaStore } from './kafka-store';
@@ -46,6 +47,8 @@ export async function undoAdoption(disk: Disk, options: AdoptOptions): Promise<v
   await withLocks(disk, undo.pending, options.execute, async (inUse) => {
     report(inUse);
     report(undo.pending.flatMap((node) => [...directoryBlockers(disk, plan.id, node)].map(blocker)));
+    const adopted = local.filter((node) => nodeState(disk, node) === 'adopted');
+    report([...configFileBlockers(disk, { plan, planDir: options.plan, files: options.config }, adopted)].map(blocker));
     if (isMetadataReturned(disk, options.plan)) await begin(undo, replayed(disk, [savedMilenaLog(options.plan)]), []);
     else if (undo.pending.length > 0) await returnMetadata(undo);
     if (!options.execute)
@@ -86,7 +89,13 @@ async function updateKafka(undo: Undo, milena: ReplayedLog, store: KafkaStore): 
   const { disk, plan, options } = undo;
   const brokerIds = plan.nodes.filter(({ isBroker }) => isBroker).map(({ nodeId }) => nodeId);
   const adopted = imageOf(planRecords(plan));
-  const { records, lost, blockers } = planUndo({ milena: milena.image, kafka: store.image, adopted, brokerIds });
+  const { records, lost, blockers } = planUndo({
+    milena: milena.image,
+    kafka: store.image,
+    kafkaLevel: store.level,
+    adopted,
+    brokerIds,
+  });
   await begin(undo, milena, [note(summary(records)), ...lost.map(note), ...blockers.map(blocker)]);
   if (!options.execute) return;
   resetUndoDirectory(disk, options.plan);
@@ -147,7 +156,8 @@ function report(findings: readonly Finding[]): void {
 }
 
 function summary(records: readonly MetadataRecord[]): string {
-  const count = (type: MetadataRecord['type']) => records.filter((record) => record.type === type).length;
-  const topics = `${count('TopicRecord')} new topic(s), ${count('RemoveTopicRecord')} deleted topic(s)`;
-  return `Kafka's metadata gets ${topics}, ${count('PartitionRecord')} partition state(s) and ${count('ConfigRecord')} topic config change(s)`;
+  const count = (type: RegExp): number => records.filter((record) => type.test(record.type)).length;
+  const topics = `${count(/^Topic/)} new topic(s), ${count(/^RemoveTopic/)} deleted topic(s), ${count(/^Partition/)} partition state(s)`;
+  const access = `${count(/AccessControl/)} ACL(s), ${count(/Scram/)} SCRAM credential(s)`;
+  return `Kafka's metadata gets ${topics}, and changes of ${count(/^Config/)} config(s), ${access} and ${count(/Quota/)} quota(s)`;
 }

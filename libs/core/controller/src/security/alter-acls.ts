@@ -1,5 +1,6 @@
 import {
   aclKey,
+  aclZnodeProblem,
   matchesAcl,
   type Acl,
   type AclFilter,
@@ -37,18 +38,6 @@ function rejected(code: Exclude<ErrorName, 'NONE'>, message: string): Decision<A
   return decide([], { deleted: failure(code, message), metadataOffset: NO_OFFSET });
 }
 
-/** Matches what ZooKeeper rejects as the name of a znode. */
-const NOT_A_ZNODE_NAME = /[/\p{Cc}\ud800-\uf8ff\ufff0-\u{10ffff}]|^\.\.?$/u;
-
-/** The reason why an ACL cannot be stored in the znodes of Kafka 3.9; undefined if it can. */
-function znodeError({ resourceType, resourceName, host, operation }: Acl): string | undefined {
-  if (resourceType === 'SUBJECT') return 'an ACL on a subject is not supported in ZooKeeper mode';
-  if (NOT_A_ZNODE_NAME.test(resourceName))
-    return `in ZooKeeper mode, the resource name ${JSON.stringify(resourceName)} must be a valid znode name`;
-  if (host.includes('/')) return 'an ACL with a CIDR host is not supported in ZooKeeper mode';
-  return operation === 'TWO_PHASE_COMMIT' ? `${operation} is not supported in ZooKeeper mode` : undefined;
-}
-
 /**
  * Deletes and creates ACLs. Fails with UNSUPPORTED_VERSION if `acl.version` is below 1 (below 2 for a CIDR host,
  * below 3 for a subject), and with POLICY_VIOLATION if a size limit is exceeded. In ZooKeeper mode and until a migration
@@ -60,7 +49,7 @@ export function alterAcls(
 ): Decision<AlterAclsResponse> {
   const { acls } = image;
   if (isStoredInZookeeper(image)) {
-    const reason = creations.map(znodeError).find((each) => each !== undefined);
+    const reason = creations.map(aclZnodeProblem).find((each) => each !== undefined);
     const until = image.zkMigration.state === 'MIGRATION' ? '; this applies until the migration is finalized' : '';
     if (reason !== undefined) return rejected('INVALID_REQUEST', reason + until);
   } else if (image.featureLevel(ACL_FEATURE) < 1)

@@ -1,6 +1,9 @@
 import {
   createDelta,
   emptyImage,
+  imageRecords,
+  type Acl,
+  type ConfigResourceType,
   type MetadataImage,
   type MetadataRecord,
   type PartitionRecord,
@@ -44,7 +47,7 @@ const config = (name: string, value: string): MetadataRecord => ({
   name,
   value,
 });
-const acl = (principal: string): MetadataRecord => ({
+const acl = (principal: string, changes: Partial<Acl> = {}): MetadataRecord => ({
   type: 'AccessControlEntryRecord',
   resourceType: 'TOPIC',
   resourceName: 'orders',
@@ -53,13 +56,28 @@ const acl = (principal: string): MetadataRecord => ({
   permissionType: 'ALLOW',
   host: '*',
   principal,
+  ...changes,
 });
+const scram = (user: string, password: string): MetadataRecord => {
+  const keys = { salt: Buffer.from('salt'), storedKey: Buffer.from(password), serverKey: Buffer.from(password) };
+  return { type: 'UserScramCredentialRecord', user, mechanism: 'SCRAM-SHA-256', iterations: 4096, ...keys };
+};
+const quota = (user: string, value: number): MetadataRecord => ({
+  type: 'ClientQuotaRecord',
+  entity: { user },
+  key: 'producer_byte_rate',
+  value,
+});
+const configOf = (resourceType: ConfigResourceType, resourceName: string, name: string, value = '1') =>
+  ({ type: 'ConfigRecord', resourceType, resourceName, name, value }) as const;
+const KAFKA_4_4 = 33;
+const ZOOKEEPER = 0;
 
 /** Plans an undo, and checks that a repetition has nothing left to write. */
-function undo(inKafka: readonly MetadataRecord[], inMilena: readonly MetadataRecord[]) {
+function undo(inKafka: readonly MetadataRecord[], inMilena: readonly MetadataRecord[], kafkaLevel = KAFKA_4_4) {
   const kafka = applied(emptyImage, inKafka);
   const milena = applied(emptyImage, inMilena);
-  const sources = { kafka, milena, adopted: kafka, brokerIds: [1, 2, 3] };
+  const sources = { kafka, milena, adopted: kafka, kafkaLevel, brokerIds: [1, 2, 3] };
   const plan = planUndo(sources);
   const after = undoDelta(kafka, plan.records).apply();
   expect(planUndo({ ...sources, kafka: after }).records).toEqual([]);
@@ -139,11 +157,54 @@ describe('planUndo', () => {
     expect(undo(topic(), [...topic(), block]).after.nextProducerId).toBe(5000);
   });
 
-  it('lists the ACLs that were added or removed', () => {
-    expect(undo([acl('User:a'), acl('User:b')], [acl('User:b'), acl('User:c')]).lost).toEqual([
-      expect.stringMatching(/User:c .* only in Milena/),
-      expect.stringMatching(/User:a .* applies again/),
-    ]);
+  it.each<[string, MetadataRecord[], MetadataRecord[]]>([
+    ['ACLs', [acl('User:a'), acl('User:b')], [acl('User:b'), acl('User:c', { permissionType: 'DENY' })]],
+    ['users and passwords', [scram('a', 'x'), scram('b', 'old')], [scram('b', 'new'), scram('c', 'x')]],
+    ['quotas', [quota('a', 1), quota('b', 1)], [quota('b', 2), quota('c', 1)]],
+    [
+      'broker configs',
+      [configOf('BROKER', '', 'log.retention.ms'), configOf('BROKER', '2', 'log.retention.bytes')],
+      [configOf('BROKER', '', 'log.retention.ms', '-1'), configOf('BROKER', '', 'min.insync.replicas', '2')],
+    ],
+    ['group configs', [], [configOf('GROUP', 'g', 'share.auto.offset.reset', 'earliest')]],
+    ['client metrics', [configOf('CLIENT_METRICS', 'm', 'interval.ms', '100')], []],
+  ])('gives Kafka the removed, changed and new %s', (_, inKafka, inMilena) => {
+    const { after, lost, blockers } = undo(inKafka, inMilena);
+    expect([...imageRecords(after)]).toEqual([...imageRecords(applied(emptyImage, inMilena))]);
+    expect([...lost, ...blockers]).toEqual([]);
+  });
+
+  it('lists the removals in the delta, from which the znodes are written', () => {
+    const inKafka = [acl('User:a'), scram('a', 'x')];
+    const { clientRecords } = undoDelta(applied(emptyImage, inKafka), undo(inKafka, []).records);
+    expect(clientRecords.filter(({ type }) => type.startsWith('Remove'))).toHaveLength(2);
+  });
+
+  it.each([
+    [acl('User:a', { host: '10.0.0.0/8', permissionType: 'DENY' }), [ZOOKEEPER, 31], 32],
+    [acl('User:a', { operation: 'TWO_PHASE_COMMIT' }), [ZOOKEEPER, 25], 26],
+    [acl('User:a', { resourceType: 'GROUP', resourceName: 'a/b' }), [ZOOKEEPER], 7],
+    [scram('a', 'x'), [10], 11],
+  ])('blocks a setting that the version of Kafka cannot enforce (%#)', (record, blocked, supported) => {
+    for (const level of blocked)
+      expect(undo([], [record], level)).toMatchObject({ records: [], blockers: [expect.stringContaining('replace')] });
+    expect(undo([], [record], supported)).toMatchObject({ records: [record], blockers: [] });
+  });
+
+  it.each([
+    acl('User:a', { resourceType: 'SUBJECT' }),
+    configOf('BROKER', '', 'log.cleaner.threads'),
+    configOf('BROKER', '4', 'log.retention.ms'),
+    configOf('GROUP', 'g', 'consumer.session.timeout.ms'),
+  ])('lists a setting that does not apply in Kafka (%#)', (record) => {
+    const lost = [expect.stringContaining('does not go back')];
+    expect(undo([], [record], ZOOKEEPER)).toMatchObject({ records: [], blockers: [], lost });
+  });
+
+  it('leaves Kafka a config that the adoption left out', () => {
+    const kafka = applied(emptyImage, [configOf('BROKER', '', 'log.retention.ms')]);
+    const plan = planUndo({ kafka, milena: emptyImage, adopted: emptyImage, kafkaLevel: KAFKA_4_4, brokerIds: [1] });
+    expect(plan).toEqual({ records: [], lost: [], blockers: [] });
   });
 
   it.each([
@@ -159,19 +220,9 @@ describe('planUndo', () => {
     expect(undo([], [raised]).lost).toEqual([expect.stringContaining('group.version was raised to 1')]);
   });
 
-  it.each(['', '2'])("blocks if a retention config of the broker '%s' was set, changed or deleted", (resourceName) => {
-    const set = (value: string, name = 'log.retention.ms'): MetadataRecord[] => [
-      { type: 'ConfigRecord', resourceType: 'BROKER', resourceName, name, value },
-    ];
-    expect(undo([], set('-1')).blockers).toEqual([expect.stringContaining('delete log.retention.ms')]);
-    for (const now of [set('-1'), []])
-      expect(undo(set('5'), now).blockers).toEqual([expect.stringContaining('set log.retention.ms to 5')]);
-    expect(undo(set('5'), [...set('5'), ...set('9', 'message.max.bytes')]).blockers).toEqual([]);
-  });
-
   it('never deletes a topic that Milena did not adopt', () => {
     const kafka = applied(emptyImage, topic());
-    const plan = planUndo({ kafka, milena: emptyImage, adopted: emptyImage, brokerIds: [1] });
+    const plan = planUndo({ kafka, milena: emptyImage, adopted: emptyImage, kafkaLevel: KAFKA_4_4, brokerIds: [1] });
     expect(plan).toMatchObject({ records: [], blockers: [expect.stringContaining("topic 'orders'")] });
   });
 });

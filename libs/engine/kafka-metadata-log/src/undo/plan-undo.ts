@@ -7,35 +7,17 @@ import {
   type TopicImage,
 } from '@milena/metadata';
 import { hasRemoteRecords, ZERO_OFFSET } from '@milena/model';
-import { lostChanges, raisedFeatures } from './lost-changes';
-import { retentionBlockers } from './retention-blockers';
+import { lostFeatures } from './lost-features';
 import { completeReplicas, returnedPartition } from './returned-partition';
-
-/** The metadata of both systems at the time of an undo. */
-export interface UndoSources {
-  readonly milena: MetadataImage;
-  /** Kafka's metadata as it is stored now, which includes the writes of an interrupted undo. */
-  readonly kafka: MetadataImage;
-  /** The metadata as it was adopted. */
-  readonly adopted: MetadataImage;
-  /** The brokers whose log directories go back to Kafka. */
-  readonly brokerIds: readonly number[];
-}
-
-/** What `milena adopt --undo` writes to Kafka's metadata, and what it cannot write. */
-export interface UndoPlan {
-  /** The records that bring Kafka's topics, partitions, topic configs and producer ids up to date, in replay order. */
-  readonly records: readonly MetadataRecord[];
-  /** Sentences that name the metadata changes that do not go back. */
-  readonly lost: readonly string[];
-  /** Sentences that say why Kafka could lose records. The undo must not run unless this is empty. */
-  readonly blockers: readonly string[];
-}
+import { returnedSettings } from './returned-settings';
+import type { UndoPlan, UndoSources } from './undo-plan';
 
 /** Plans an undo. Once the records are applied to Kafka's metadata, a second plan has no records. */
-export function planUndo({ milena, kafka, adopted, brokerIds }: UndoSources): UndoPlan {
-  const records: MetadataRecord[] = [];
-  const blockers = [...retentionBlockers(milena, kafka, brokerIds)];
+export function planUndo(sources: UndoSources): UndoPlan {
+  const { milena, kafka, adopted, brokerIds } = sources;
+  const settings = returnedSettings(sources);
+  const records = [...settings.records];
+  const blockers = [...settings.blockers];
   // Deletions come first, because a topic may have been created again under the same name.
   for (const { id, name } of kafka.topics()) {
     if (milena.topicById(id) !== undefined) continue;
@@ -59,7 +41,7 @@ export function planUndo({ milena, kafka, adopted, brokerIds }: UndoSources): Un
   if (nextProducerId > kafka.nextProducerId) {
     records.push({ type: 'ProducerIdsRecord', brokerId: brokerIds[0] ?? 0, brokerEpoch: ZERO_OFFSET, nextProducerId });
   }
-  return { records, lost: [...lostChanges(milena, kafka), ...raisedFeatures(milena, adopted)], blockers };
+  return { records, lost: [...settings.lost, ...lostFeatures(milena, adopted)], blockers };
 }
 
 function* topicRecords(topic: TopicImage, kafka: MetadataImage): Iterable<MetadataRecord> {

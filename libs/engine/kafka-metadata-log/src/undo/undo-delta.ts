@@ -30,5 +30,7 @@ export function undoDelta(kafka: MetadataImage, records: readonly MetadataRecord
   for (const record of imageRecords(others.apply())) {
     delta.load(record.type === 'PartitionRecord' ? (replaced.get(partitionKey(record)) ?? record) : record);
   }
+  // A snapshot has no removals, and the writes to ZooKeeper are found by these records.
+  for (const record of others.clientRecords) delta.load(record);
   return delta;
 }
