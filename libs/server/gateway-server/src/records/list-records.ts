@@ -7,7 +7,7 @@ import { parseBackwardCursor } from './backward-cursor';
 import { BackwardScan } from './backward-scan';
 import type { BatchScanner } from './batch-scanner';
 import { PartitionReader } from './partition-reader';
-import { readOptions } from './read-options';
+import { readOptions, requestedPosition } from './read-options';
 import { recordFilter, type RecordTest } from './record-filter';
 import { RecordPage, type PageLimits } from './record-page';
 import type { RecordSerdes } from './record-serdes';
@@ -88,6 +88,7 @@ export class RecordLister {
     const deadlineMs = clock.monotonicMs() + timeMs;
     const isBackward = 'newestFirst' in request && request.newestFirst;
     const options = readOptions(request, isBackward ? { newest: 0 } : { offset: 0 });
+    const end = 'filter' in request ? requestedPosition(request.end) : undefined;
     const found = await TopicLeaders.of(this.context, request.parent, call);
     if (!found.ok) return found;
     const leaders = found.value;
@@ -97,6 +98,7 @@ export class RecordLister {
       leaders.topic.id,
       request.partitionIndexes,
       options,
+      end,
       'filter' in request ? request.filter : isBackward,
       request.keySerde,
       request.valueSerde,
@@ -110,7 +112,7 @@ export class RecordLister {
     const page = new RecordPage({ ...budgets, records: size }, filter);
     const reader = new PartitionReader(leaders, this.scanner, decoder.value, options.readCommitted);
     const scan = { reader, start: options.start, clock, partitions: partitions.value, page, deadlineMs };
-    const next = await (isBackward ? new BackwardScan(scan, size) : new TopicScan(scan)).run(after);
+    const next = await (isBackward ? new BackwardScan(scan, size) : new TopicScan(scan, end)).run(after);
     if (!next.ok) return next;
     const [error] = reader.skipped.values();
     // An empty page would look like an empty topic to a caller who reads only the records.

@@ -29,10 +29,16 @@ export interface ReadOptions {
 /** Reads the start position and the isolation level of a request. */
 export function readOptions({ start, isolationLevel }: ReadFields, defaultStart: StartPosition): ReadOptions {
   const readCommitted = isolationLevel !== IsolationLevel.READ_UNCOMMITTED;
-  const position = start?.position;
-  if (position?.case === undefined) return { start: defaultStart, readCommitted };
-  if (position.case === 'time') return { start: { timestamp: requestedMs(position.value) }, readCommitted };
-  return { start: { [position.case]: Number(position.value) }, readCommitted };
+  return { start: requestedPosition(start) ?? defaultStart, readCommitted };
+}
+
+/** Reads a RecordPosition; undefined if none is set. */
+export function requestedPosition(field: ReadFields['start']): StartPosition | undefined {
+  const position = field?.position;
+  if (position?.case === undefined) return undefined;
+  return position.case === 'time'
+    ? { timestamp: requestedMs(position.value) }
+    : { [position.case]: Number(position.value) };
 }
 
 /** Resolves a start position to an offset within the log. `range` must have been looked up with its timestamp. */

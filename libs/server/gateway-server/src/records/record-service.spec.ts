@@ -1,3 +1,4 @@
+import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import { producerId, timestampMs } from '@milena/model';
 import { memoryCompressor } from '@milena/platform/testing';
 import { BATCH_HEADER_BYTES, encodeTransactionMarker, replaceRecords } from '@milena/record-batch';
@@ -98,6 +99,24 @@ describe('SearchRecords', () => {
     for (const log of logs) log.append(batchOf(['x1', 'y', 'y', 'y', 'x2']));
     const pages = await allPages(fixture, 'SearchRecords', { filter: { text: 'x' }, maxScannedRecords: 2 });
     expect(pages.map((page) => valuesOf(page).join())).toEqual(['x1', '', 'x2,x1', '', 'x2']);
+  });
+
+  it('stops at the end position, and rejects the page token of another', async () => {
+    const { fixture, logs } = await cluster();
+    const records = [10, 20, 30, 40].map((ms) => ({ value: Buffer.from(`x${ms}`), timestamp: timestampMs(ms) }));
+    logs[0].append(batchOf(records));
+    logs[0].offsetsAt.set(20, 1).set(30, 2).set(35, 3);
+    const time = (ms: number) => ({ position: { case: 'time', value: timestampFromMs(ms) } });
+    const request = { parent, filter: { text: 'x' }, pageSize: 1 };
+    const found = async (range: object) =>
+      (await allPages(fixture, 'SearchRecords', { ...request, ...range })).flatMap(valuesOf).join();
+    expect(await found({ end: time(30) })).toBe('x10,x20');
+    expect(await found({ end: { position: { case: 'offset', value: 3n } } })).toBe('x10,x20,x30');
+    expect(await found({ start: time(20), end: time(35) })).toBe('x20,x30');
+    expect(await found({ start: time(30), end: time(20) })).toBe('');
+    const pageToken = (await fixture.call('RecordService/SearchRecords', request))['nextPageToken'];
+    const { failure } = await fixture.call('RecordService/SearchRecords', { ...request, pageToken, end: time(30) });
+    expect(failure?.message).toContain('page_token');
   });
 
   it('counts a record that is too large for a regular expression', async () => {

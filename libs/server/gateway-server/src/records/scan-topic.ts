@@ -49,8 +49,13 @@ export interface TopicScanOptions {
  */
 export class TopicScan {
   #ranges = new Map<number, Result<Plain<LogRange>>>();
+  #endRanges = this.#ranges;
 
-  constructor(private readonly options: TopicScanOptions) {}
+  /** Without `end`, each partition is read to its end. */
+  constructor(
+    private readonly options: TopicScanOptions,
+    private readonly end: StartPosition | undefined,
+  ) {}
 
   /**
    * Continues at the key of a page token, and returns the key of the next page, or undefined at the end. An unavailable
@@ -84,10 +89,17 @@ export class TopicScan {
   /** Looks up the offsets to read in a partition, together with those of the `upcoming` partitions. */
   async #enter(partition: number, upcoming: readonly number[]): Promise<Result<Remaining>> {
     const { reader, start } = this.options;
-    if (!this.#ranges.has(partition)) this.#ranges = await reader.ranges(upcoming, start.timestamp);
-    const range = this.#ranges.get(partition);
-    if (range === undefined) throw new Error(`partition ${partition} was not looked up`);
-    return range.ok ? success({ next: startOffset(start, range.value), end: range.value.end }) : range;
+    const { end = { newest: 0 } } = this;
+    if (!this.#ranges.has(partition)) {
+      this.#ranges = await reader.ranges(upcoming, start.timestamp ?? end.timestamp);
+      const hasTwoTimes = start.timestamp !== undefined && end.timestamp !== undefined;
+      this.#endRanges = hasTwoTimes ? await reader.ranges(upcoming, end.timestamp) : this.#ranges;
+    }
+    const first = this.#ranges.get(partition);
+    const last = this.#endRanges.get(partition);
+    if (first === undefined || last === undefined) throw new Error(`partition ${partition} was not looked up`);
+    if (!first.ok) return first;
+    return last.ok ? success({ next: startOffset(start, first.value), end: startOffset(end, last.value) }) : last;
   }
 
   /** Reads from the leader once, and returns the offsets that remain, which are fewer than before. */

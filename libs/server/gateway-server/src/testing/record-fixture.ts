@@ -15,6 +15,8 @@ const failed = (error: ErrorName, message: string) => ({ failure: { errorCode: e
 export class Log {
   readonly batches: Buffer[] = [];
   readonly aborted: (Plain<AbortedTransaction> & { readonly markerOffset?: number })[] = [];
+  /** The offsets that a lookup by timestamp finds. Any other timestamp is after the last record. */
+  readonly offsetsAt = new Map<number | undefined, number>();
   start = 0;
   end = 0;
 
@@ -47,10 +49,10 @@ export async function cluster(leaders: readonly number[] = [1, 2], externalRegis
       const log = state.leaders[partition] === id ? logs[partition] : undefined;
       return log === undefined ? failed('NOT_LEADER_OR_FOLLOWER', 'not the leader') : use(log);
     };
-    const range = ({ start, end, batches }: Log) => ({
+    const range = ({ start, end, batches, offsetsAt }: Log, timestamp: number | undefined) => ({
       start: offset(start),
       end: offset(end),
-      atTimestamp: offset(end),
+      atTimestamp: offset(offsetsAt.get(timestamp) ?? end),
       maxTimestamp: Math.min(
         Number.MAX_SAFE_INTEGER,
         Math.max(0, ...batches.map((batch) => readBatchHeader(batch).maxTimestamp)),
@@ -66,8 +68,8 @@ export async function cluster(leaders: readonly number[] = [1, 2], externalRegis
     fixture.server(
       `broker${id}`,
       9094,
-      served(brokerRecordRpcs.getLogRanges, ({ partitions }) =>
-        success({ results: partitions.map((each) => on(each, range)) }),
+      served(brokerRecordRpcs.getLogRanges, ({ partitions, timestamp }) =>
+        success({ results: partitions.map((each) => on(each, (log) => range(log, timestamp))) }),
       ),
       served(brokerRecordRpcs.readBatches, ({ offsets }) =>
         success({ results: offsets.map((at) => on(at.partition, read(at.offset))) }),
