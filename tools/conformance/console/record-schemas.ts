@@ -43,6 +43,8 @@ async function bySubject({ page, visit, check, openDialog }: ConsoleTab) {
   await page.getByText('1 match in 2 records').waitFor();
   const exporting = page.waitForEvent('download');
   await page.getByRole('button', { name: 'Export JSON lines' }).click();
+  // The search cannot test the record that it failed to decode.
+  await page.getByRole('button', { name: 'Save the incomplete file' }).click();
   const exported: { decoded_value: { json: string }; value_bytes?: string } = JSON.parse(
     await readFile(await (await exporting).path(), 'utf8'),
   );

@@ -24,6 +24,12 @@ describe('grpcurlCommand', () => {
     },
   );
 
+  it('does not pass control characters to the terminal', () => {
+    const target = { ...PLAINTEXT, user: 'a\u001b[201~' };
+    const command = grpcurlCommand(GroupService.method.deleteGroup, { name: 'groups/\u009b\u202e' }, target);
+    expect(command).toMatch(/^[ -~\n]+$/);
+  });
+
   it('does not put the secret into a value that begins like a hidden one', () => {
     const request = { name: 'brokers/1', set: { a: ':null,' } };
     const command = grpcurlCommand(BrokerService.method.updateBrokerConfigs, request, PLAINTEXT);

@@ -1,4 +1,5 @@
 import { create, toJson, type DescMessage, type DescMethod, type MessageInitShape } from '@bufbuild/protobuf';
+import { shellWord } from '@milena/model/untrusted-text';
 
 /** How grpcurl reaches the gateway. */
 export interface GrpcTarget {
@@ -8,8 +9,6 @@ export interface GrpcTarget {
   /** The user to authenticate as; undefined if the gateway needs no credentials. */
   readonly user: string | undefined;
 }
-
-const quote = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 
 /** Whether a field of a request, or a config key, holds a secret. */
 export const isSecretName = (name: string): boolean => /(password|secret|jaas\.config|keystore\.key)$/.test(name);
@@ -26,13 +25,13 @@ export function grpcurlCommand(
   const json = toJson(method.input, create(method.input, request), { useProtoFieldName: true });
   // No other value of a request is JSON's null, and only a quote that ends a string can follow a letter.
   const data = JSON.stringify(json, (name, value: unknown) => (isSecretName(name) ? null : value));
-  const quotedData = quote(data).replace(/(?<=\w)":null(?=[,}])/g, () => `":"'"\${secret:?}"'"`);
+  const quotedData = shellWord(data).replace(/(?<=\w)":null(?=[,}])/g, () => `":"'"\${secret:?}"'"`);
   return [
     `grpcurl ${usesTls ? '-cacert ca.crt' : '-plaintext'}`,
     ...(user === undefined
       ? []
-      : [`-H "authorization: Basic $(printf %s:%s ${quote(user)} "\${password:?}" | base64 -w0)"`]),
+      : [`-H "authorization: Basic $(printf %s:%s ${shellWord(user)} "\${password:?}" | base64 -w0)"`]),
     ...(data === '{}' ? [] : [`-d ${quotedData}`]),
-    `${/^[\w.:-]+$/.test(address) ? address : quote(address)} ${method.parent.typeName}/${method.name}`,
+    `${shellWord(address)} ${method.parent.typeName}/${method.name}`,
   ].join(' \\\n  ');
 }

@@ -1,5 +1,6 @@
 import { useEffect, useEffectEvent, useRef, type ReactNode } from 'react';
 import uPlot from 'uplot';
+import { formatZone } from '../format/time';
 import 'uplot/dist/uPlot.min.css';
 import './time-chart.css';
 
@@ -82,7 +83,7 @@ function plotOptions(
       },
     ],
     series: [
-      { label: 'Time', value: shown(time) },
+      { label: 'Time', value: shown((seconds) => `${time(seconds)} ${formatZone(seconds * 1_000)}`) },
       ...names.map((name, index) => {
         const color = LINE_COLORS[index % LINE_COLORS.length] ?? '';
         return {

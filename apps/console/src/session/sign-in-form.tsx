@@ -1,9 +1,9 @@
-import { useMutation } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
-import { Form } from 'react-aria-components';
+import { useSendOnce } from '../api/use-send-once';
 import { Button } from '../ui/button';
 import { TextField } from '../ui/fields';
-import { ErrorNotice, Notice } from '../ui/notices';
+import { Notice } from '../ui/notices';
+import { FormButtons, SendOnceForm } from '../ui/send-once-form';
 import { signIn } from './session-requests';
 
 /** Requests the user's Kafka credentials. After a sign-in the page reloads, so that no response of a former user remains. */
@@ -12,18 +12,27 @@ export function SignInForm({ hasExpired }: { readonly hasExpired: boolean }): Re
   const [user, setUser] = useState('');
   const [password, setPassword] = useState('');
   const [token, setToken] = useState('');
-  const { mutate, error, isPending } = useMutation({ mutationFn: signIn, onSuccess: () => location.reload() });
+  const sending = useSendOnce(
+    () => signIn(usesToken ? { token } : { user, password }),
+    () => location.reload(),
+  );
+  const footer = (
+    <>
+      <FormButtons className="stack">
+        <Button type="submit" variant="primary" isPending={sending.isPending}>
+          Sign in
+        </Button>
+      </FormButtons>
+      <Button variant="quiet" onPress={() => setUsesToken(!usesToken)}>
+        {usesToken ? 'Use a password' : 'Use an OAuth token'}
+      </Button>
+    </>
+  );
   return (
-    <Form
-      className="card stack"
-      onSubmit={(event) => {
-        event.preventDefault();
-        if (!isPending) mutate(usesToken ? { token } : { user, password });
-      }}
-    >
+    <SendOnceForm className="card stack" sending={sending} canSubmit footer={footer}>
       <h2>Sign in</h2>
       <p className="muted">Use your Kafka credentials. Your ACLs decide what you can see and do.</p>
-      {hasExpired && error === null && <Notice tone="warning">Your session has ended.</Notice>}
+      {hasExpired && sending.error === null && <Notice tone="warning">Your session has ended.</Notice>}
       {usesToken ? (
         <TextField label="OAuth access token" type="password" value={token} onChange={setToken} isRequired />
       ) : (
@@ -39,13 +48,6 @@ export function SignInForm({ hasExpired }: { readonly hasExpired: boolean }): Re
           />
         </>
       )}
-      <ErrorNotice error={error} />
-      <Button type="submit" variant="primary" isPending={isPending}>
-        Sign in
-      </Button>
-      <Button variant="quiet" onPress={() => setUsesToken(!usesToken)}>
-        {usesToken ? 'Use a password' : 'Use an OAuth token'}
-      </Button>
-    </Form>
+    </SendOnceForm>
   );
 }

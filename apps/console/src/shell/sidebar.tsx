@@ -1,6 +1,6 @@
-import { useMutation } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { Link } from 'wouter';
+import { useSendOnce } from '../api/use-send-once';
 import { useCaller, useMay } from '../caller/caller';
 import { signOut } from '../session/session-requests';
 import { Button } from '../ui/button';
@@ -18,7 +18,7 @@ interface SidebarProps {
 export function Sidebar({ sections, currentPath }: SidebarProps): ReactNode {
   const { principal, readOnly } = useCaller();
   const mayDescribeCluster = useMay()('DESCRIBE', 'CLUSTER');
-  const signingOut = useMutation({ mutationFn: signOut });
+  const signingOut = useSendOnce(signOut, () => undefined);
   const [isOpen, setOpen] = useState(false);
   return (
     <header className="sidebar">
@@ -51,7 +51,7 @@ export function Sidebar({ sections, currentPath }: SidebarProps): ReactNode {
         {principal !== 'User:ANONYMOUS' && (
           <>
             <p className="principal">{principal}</p>
-            <Button onPress={() => signingOut.mutate()}>Sign out</Button>
+            <Button onPress={signingOut.send}>Sign out</Button>
             <ErrorNotice error={signingOut.error} />
           </>
         )}

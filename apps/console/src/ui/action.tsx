@@ -1,17 +1,19 @@
 import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf';
 import { Code, ConnectError } from '@connectrpc/connect';
 import { callUnaryMethod, useTransport } from '@connectrpc/connect-query';
-import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { useQueryClient } from '@tanstack/react-query';
 import { use, useState, type ReactNode } from 'react';
-import { Form, OverlayTriggerStateContext } from 'react-aria-components';
+import { OverlayTriggerStateContext } from 'react-aria-components';
 import { isGatewayUnreachable } from '../api/describe-error';
 import { isPolled } from '../api/is-polled';
+import { useSendOnce } from '../api/use-send-once';
 import { useCaller } from '../caller/caller';
 import { Button } from './button';
 import { DialogButton, type DialogButtonProps } from './dialog';
 import { TextField } from './fields';
 import { Grpcurl } from './grpcurl';
-import { ErrorNotice, Notice } from './notices';
+import { Notice } from './notices';
+import { FormButtons, SendOnceForm } from './send-once-form';
 
 /** A button that opens an `ActionForm`. It is omitted if the caller lacks the ACL or the gateway is read-only. */
 export function ActionButton({ isAllowed, ...props }: DialogButtonProps & { readonly isAllowed: boolean }): ReactNode {
@@ -44,9 +46,9 @@ export function ActionForm<I extends DescMessage, O extends DescMessage>(props: 
   const queries = useQueryClient();
   const dialog = use(OverlayTriggerStateContext);
   const [typedName, setTypedName] = useState('');
-  const { mutate, data, error, isPending } = useMutation({
-    mutationFn: async () => callUnaryMethod(transport, method, validRequest(request)),
-    onSuccess: (response) => {
+  const sending = useSendOnce(
+    async () => callUnaryMethod(transport, method, validRequest(request)),
+    (response) => {
       // `onDone` may leave the page, so with warnings it waits for the Done button.
       if (warningsOf(response).length === 0) {
         if (renderResult === undefined) dialog?.close();
@@ -54,7 +56,8 @@ export function ActionForm<I extends DescMessage, O extends DescMessage>(props: 
       }
       void queries.invalidateQueries({ predicate: isPolled });
     },
-  });
+  );
+  const { data, error, isPending } = sending;
   const warnings = data === undefined ? [] : warningsOf(data);
   if (data !== undefined && (renderResult !== undefined || warnings.length > 0)) {
     return (
@@ -64,24 +67,10 @@ export function ActionForm<I extends DescMessage, O extends DescMessage>(props: 
     );
   }
   const canSubmit = !isDisabled && (confirmName === undefined || typedName === confirmName);
-  return (
-    <Form
-      className="stack"
-      onSubmit={(event) => {
-        event.preventDefault();
-        // React passes the events of a dialog on to the forms around its button.
-        event.stopPropagation();
-        if (canSubmit && !isPending) mutate();
-      }}
-    >
-      {children}
-      {confirmName !== undefined && (
-        <TextField label={`Type “${confirmName}” to confirm`} value={typedName} onChange={setTypedName} />
-      )}
-      <Grpcurl method={method} request={request} />
-      <ErrorNotice error={error} />
+  const footer = (
+    <>
       {isGatewayUnreachable(error) && <p>The change may or may not have been made. Check before you repeat it.</p>}
-      <div className="row form-buttons">
+      <FormButtons className="row form-buttons">
         <Button slot="close">Cancel</Button>
         <Button
           type="submit"
@@ -91,8 +80,17 @@ export function ActionForm<I extends DescMessage, O extends DescMessage>(props: 
         >
           {submitLabel}
         </Button>
-      </div>
-    </Form>
+      </FormButtons>
+    </>
+  );
+  return (
+    <SendOnceForm className="stack" sending={sending} canSubmit={canSubmit} footer={footer}>
+      {children}
+      {confirmName !== undefined && (
+        <TextField label={`Type “${confirmName}” to confirm`} value={typedName} onChange={setTypedName} />
+      )}
+      <Grpcurl method={method} request={request} />
+    </SendOnceForm>
   );
 }
 
@@ -111,11 +109,11 @@ function ActionResult({ warnings, onClose, children }: ActionResultProps): React
         </Notice>
       ))}
       {children}
-      <div className="row form-buttons">
+      <FormButtons className="row form-buttons">
         <Button slot="close" variant="primary" autoFocus onPress={onClose}>
           Done
         </Button>
-      </div>
+      </FormButtons>
     </>
   );
 }

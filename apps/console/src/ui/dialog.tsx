@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 import { Dialog, DialogTrigger, Heading, Modal, ModalOverlay, type ModalOverlayProps } from 'react-aria-components';
 import { Button, type ButtonProps } from './button';
 
-export interface DialogButtonProps extends Pick<ButtonProps, 'variant' | 'aria-label'> {
+export interface DialogButtonProps extends Pick<ButtonProps, 'variant' | 'aria-label' | 'isDisabled'> {
   /** The text of the button. */
   readonly label: string;
   /** The heading of the dialog. Default: the label. */

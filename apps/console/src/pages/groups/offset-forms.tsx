@@ -1,4 +1,3 @@
-import { timestampNow } from '@bufbuild/protobuf/wkt';
 import { useTransport } from '@connectrpc/connect-query';
 import { type Group, type GroupOffset, GroupService, GroupType } from '@milena/proto/admin/group';
 import { useMutation } from '@tanstack/react-query';
@@ -6,11 +5,12 @@ import { useState, type ReactNode } from 'react';
 import { topicOf } from '../../cluster/topic-of';
 import { plural } from '../../format/numbers';
 import { parsePartitions } from '../../format/partitions';
-import { formatTime } from '../../format/time';
+import { formatLocalTime } from '../../format/time';
 import { ActionForm } from '../../ui/action';
 import { Button } from '../../ui/button';
 import { Select, TextField } from '../../ui/fields';
 import { ErrorNotice, Notice } from '../../ui/notices';
+import { TimeField } from '../../ui/time-field';
 import { previewReset, ResetPreview } from './reset-preview';
 import { resetRequest, type ResetFields } from './reset-request';
 
@@ -21,8 +21,7 @@ const TARGETS = {
   offset: 'An offset',
   shift: 'Shift by',
 };
-const VALUE_FIELDS: Partial<Record<ResetFields['target'], { label: string; description: string; type?: string }>> = {
-  time: { label: 'Time', type: 'datetime-local', description: 'In the time zone of your browser.' },
+const VALUE_FIELDS: Partial<Record<ResetFields['target'], { label: string; description: string }>> = {
   offset: { label: 'Offset', description: 'Limited to the range of each log.' },
   shift: { label: 'Shift', description: 'A negative number reads records again.' },
 };
@@ -60,9 +59,8 @@ export function ResetOffsetsForm({
   const set = (changes: Partial<ResetFields>): void => setFields({ ...fields, ...changes });
   const preview = useMutation({ mutationFn: (given: ResetFields) => previewReset(transport, group.name, given) });
   const current = preview.variables === fields ? preview : undefined;
-  const valueField = VALUE_FIELDS[fields.target];
   const defaults: Partial<Record<string, string>> = {
-    time: formatTime(timestampNow()).slice(0, -':ss'.length).replace(' ', 'T'),
+    time: formatLocalTime(Date.now()).slice(0, -':ss'.length),
     offset: `${offset?.committedOffset ?? ''}`,
   };
   const topicField = {
@@ -100,7 +98,7 @@ export function ResetOffsetsForm({
           value={fields.target}
           onChange={(target) => set({ target, value: defaults[target] ?? '' })}
         />
-        {valueField ? <TextField {...valueField} value={fields.value} onChange={(value) => set({ value })} /> : <div />}
+        <TargetField target={fields.target} value={fields.value} onChange={(value) => set({ value })} />
       </div>
       <div className="row">
         <Button isDisabled={hasMembers} isPending={current?.isPending ?? false} onPress={() => preview.mutate(fields)}>
@@ -137,6 +135,12 @@ export function DeleteOffsetsForm({ group, topics }: OffsetFormProps): ReactNode
       </div>
     </ActionForm>
   );
+}
+
+function TargetField({ target, ...field }: Pick<ResetFields, 'target'> & Parameters<typeof TimeField>[0]): ReactNode {
+  if (target === 'time') return <TimeField {...field} />;
+  const labels = VALUE_FIELDS[target];
+  return labels ? <TextField {...labels} {...field} /> : <div />;
 }
 
 function PartitionsField(props: Omit<Parameters<typeof TextField>[0], 'label'>): ReactNode {

@@ -7,7 +7,7 @@ import { Checkbox, SearchField, Select } from '../../../ui/fields';
 import { Empty, Notice } from '../../../ui/notices';
 import { useUrlState } from '../../../ui/use-url-state';
 import { DeleteRecordsForm, ProduceForm } from './record-forms';
-import { isBackward, recordQuery, type RecordFields, type RecordQuery } from './record-query';
+import { recordQuery, type RecordFields, type RecordQuery } from './record-query';
 import { ScannedRecords } from './scanned-records';
 import { NO_CHOICE, type SerdeChoice } from './serde-choice';
 import { SerdeFields } from './serde-fields';
@@ -83,9 +83,9 @@ function useRecordFields(): { fields: RecordFields; position: ReactNode; search:
   const [uncommitted, setUncommitted] = useUrlState('uncommitted');
   const keys = useDecoding('Key');
   const values = useDecoding('Value');
-  // A search reads only forwards.
+  // A search reads only forwards: from the oldest record, and up to any limit.
   const positions = Object.fromEntries(
-    Object.entries(POSITIONS).filter(([each]) => search === '' || !isBackward(each)),
+    Object.entries(POSITIONS).filter(([each]) => search === '' || each !== 'newest'),
   );
   const from = Object.hasOwn(positions, chosen) ? chosen : 'oldest';
   const choose = (next: string): void => {

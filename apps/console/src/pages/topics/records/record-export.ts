@@ -20,13 +20,26 @@ const CSV_HEADER = [
   'decoded_value',
 ];
 
+/** A file format for records. */
+export interface ExportFormat {
+  readonly name: string;
+  readonly extension: string;
+  /** What precedes the lines of the records. */
+  readonly header: string;
+  readonly lines: (records: readonly KafkaRecord[]) => string[];
+}
+
 /** One line per record, in the JSON form of the admin API. It is lossless, except with `content_omitted`. */
-export function toJsonLines(records: readonly KafkaRecord[]): string[] {
+export const JSON_LINES: ExportFormat = { name: 'JSON lines', extension: 'jsonl', header: '', lines: toJsonLines };
+
+/** CSV (RFC 4180). A field that looks like a formula gets a leading apostrophe. */
+export const CSV: ExportFormat = { name: 'CSV', extension: 'csv', header: csvLine(CSV_HEADER), lines: toCsv };
+
+function toJsonLines(records: readonly KafkaRecord[]): string[] {
   return records.map((record) => `${toJsonString(RecordSchema, record, JSON_OPTIONS)}\n`);
 }
 
-/** The lines of a CSV file (RFC 4180). A field that looks like a formula gets a leading apostrophe. */
-export function toCsv(records: readonly KafkaRecord[]): string[] {
+function toCsv(records: readonly KafkaRecord[]): string[] {
   const rows = records.map(
     ({
       partitionIndex,
@@ -49,7 +62,11 @@ export function toCsv(records: readonly KafkaRecord[]): string[] {
       ...[decodedKey, decodedValue].map((decoded) => (decoded?.errorMessage === '' ? decoded.json : '')),
     ],
   );
-  return [CSV_HEADER, ...rows].map((fields) => `${fields.map(csvField).join(',')}\r\n`);
+  return rows.map(csvLine);
+}
+
+function csvLine(fields: readonly string[]): string {
+  return `${fields.map(csvField).join(',')}\r\n`;
 }
 
 function withEncoding(data: RecordData, completeBytes: number): readonly string[] {

@@ -8,6 +8,7 @@ import { parseTime } from '../../../format/time';
 import { ActionForm } from '../../../ui/action';
 import { Select, TextField } from '../../../ui/fields';
 import { Notice } from '../../../ui/notices';
+import { TimeField } from '../../../ui/time-field';
 import { parseAssignments } from '../../../format/parse-assignments';
 import { parseBase64 } from './parse-base64';
 import { NO_CHOICE, serdesOf } from './serde-choice';
@@ -130,7 +131,7 @@ export function DeleteRecordsForm({ topic, onDone }: RecordFormProps): ReactNode
       <p>The oldest records of the partitions are deleted. This cannot be undone.</p>
       <div className="columns">
         <Select label="What to delete" options={RANGES} value={kind} onChange={setKind} />
-        {kind === 'time' && <TextField label="Time" type="datetime-local" value={time} onChange={setTime} isRequired />}
+        {kind === 'time' && <TimeField value={time} onChange={setTime} />}
         {kind === 'offset' && <TextField label="Offset" value={offset} onChange={setOffset} isRequired />}
       </div>
       <TextField

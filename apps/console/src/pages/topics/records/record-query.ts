@@ -30,6 +30,8 @@ export interface RecordQuery {
   readonly isolationLevel: IsolationLevel;
   readonly start: MessageInitShape<typeof RecordPositionSchema>;
   readonly newestFirst?: true;
+  /** Where a search ends. */
+  readonly end?: MessageInitShape<typeof RecordPositionSchema>;
   readonly filter?: MessageInitShape<typeof RecordFilterSchema>;
   readonly keySerde?: SerdeInit;
   readonly valueSerde?: SerdeInit;
@@ -43,19 +45,20 @@ export function recordQuery({ name, partitionCount }: Topic, fields: RecordField
     parent: name,
     partitionIndexes,
     isolationLevel: fields.isUncommitted ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED,
-    start: startOf(fields),
-    ...(isBackward(fields.from) && { newestFirst: true }),
+    ...rangeOf(fields),
     ...(fields.search !== '' && { filter: { [scope]: fields.search, regex: fields.isRegex } }),
     ...serdesOf(fields.keys, fields.values),
   };
 }
 
-/** Whether a value of `RecordFields.from` reads the newest records first. */
-export function isBackward(from: string): boolean {
-  return from === 'newest' || from.startsWith('before-');
+/** A listing reads backwards from a limit. A search reads only forwards, and therefore up to that limit. */
+function rangeOf(fields: RecordFields): Pick<RecordQuery, 'start' | 'end' | 'newestFirst'> {
+  const position = positionOf(fields);
+  if (fields.from !== 'newest' && !fields.from.startsWith('before-')) return { start: position };
+  return fields.search === '' ? { start: position, newestFirst: true } : { start: {}, end: position };
 }
 
-function startOf({ from, offset, time }: RecordFields): RecordQuery['start'] {
+function positionOf({ from, offset, time }: RecordFields): RecordQuery['start'] {
   if (from === 'newest' || from === 'live') return { position: { case: 'newest', value: 0n } };
   if (from.endsWith('time')) return { position: { case: 'time', value: parseTime(time) } };
   const value = from.endsWith('offset') ? parseInt64('The offset', offset || '0') : 0n;

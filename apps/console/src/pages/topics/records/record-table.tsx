@@ -6,12 +6,13 @@ import { formatPartitions } from '../../../format/partitions';
 import { formatTime } from '../../../format/time';
 import { Button } from '../../../ui/button';
 import { DataTable, Pager, type Column } from '../../../ui/data-table';
-import { download } from '../../../ui/download';
 import { Notice } from '../../../ui/notices';
 import { useUrlState } from '../../../ui/use-url-state';
+import { ExportButton } from './export-button';
+import type { ExportSource } from './export-file';
 import { positionOf } from './record-data';
 import { DataPreview, RecordDialog } from './record-dialog';
-import { toCsv, toJsonLines } from './record-export';
+import { CSV, JSON_LINES } from './record-export';
 import type { RecordQuery } from './record-query';
 
 const PAGE_SIZE = 25;
@@ -20,6 +21,8 @@ const PARTITIONS_NAMED_MAX = 20;
 interface RecordTableProps {
   readonly query: RecordQuery;
   readonly records: readonly KafkaRecord[];
+  /** Reads what an export contains, which may be more than `records`. */
+  readonly exported: ExportSource;
   /** What has been read, and the button that controls the reading. */
   readonly status: ReactNode;
   readonly button: ReactNode;
@@ -29,27 +32,19 @@ interface RecordTableProps {
   readonly window?: ListWindow;
 }
 
-/** The records that the browser holds, page by page, with their export. The URL names the record that is open. */
-export function RecordTable({ query, records, status, button, empty, window }: RecordTableProps): ReactNode {
+/** The records that the browser holds, page by page, and the export. The URL names the record that is open. */
+export function RecordTable({ query, records, exported, status, button, empty, window }: RecordTableProps): ReactNode {
   const [opened, open] = useUrlState('record', '', { isStep: true });
   const page = useLocalPages(records, PAGE_SIZE, window);
-  const exportButton = (label: string, extension: string, lines: typeof toCsv): ReactNode => (
-    <Button
-      variant="quiet"
-      isDisabled={records.length === 0}
-      onPress={() => download(`${query.parent.slice('topics/'.length)}.${extension}`, lines(records))}
-    >
-      {label}
-    </Button>
-  );
+  const exporting = { topic: query.parent.slice('topics/'.length), source: exported, isDisabled: records.length === 0 };
   return (
     <div className="stack records">
       <UndecodedNotice records={records} />
       <div className="card-heading">
         <p className="muted">{status}</p>
         <div className="row">
-          {exportButton('Export JSON lines', 'jsonl', toJsonLines)}
-          {exportButton('Export CSV', 'csv', toCsv)}
+          <ExportButton format={JSON_LINES} {...exporting} />
+          <ExportButton format={CSV} {...exporting} />
           {button}
         </div>
       </div>

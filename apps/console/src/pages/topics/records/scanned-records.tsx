@@ -1,9 +1,11 @@
+import { useTransport } from '@connectrpc/connect-query';
 import { RecordService } from '@milena/proto/admin/record';
 import type { ReactNode } from 'react';
 import { formatBytes, plural } from '../../../format/numbers';
 import { Button } from '../../../ui/button';
 import { Grpcurl } from '../../../ui/grpcurl';
 import { Empty, ErrorNotice, Loading } from '../../../ui/notices';
+import { allPages } from './export-file';
 import type { RecordQuery } from './record-query';
 import { RecordTable, UnavailableNotice, UntestedNotice } from './record-table';
 import { useRecordScan, type RecordScan } from './use-record-scan';
@@ -16,6 +18,7 @@ export function ScannedRecords({
   readonly query: RecordQuery;
   readonly onReload: () => void;
 }): ReactNode {
+  const transport = useTransport();
   const { scan, stop, resume, window } = useRecordScan(query);
   const { records, unavailablePartitions } = scan;
   const [label, onPress] = (
@@ -44,6 +47,7 @@ export function ScannedRecords({
         window={window}
         query={query}
         records={records}
+        exported={(signal) => allPages(transport, query, signal)}
         status={<span role="status">{describeScan(query, scan)}</span>}
         button={<Button onPress={onPress}>{label}</Button>}
         empty={scan.state === 'running' ? <Loading /> : scan.state === 'complete' && <Empty>{none}</Empty>}

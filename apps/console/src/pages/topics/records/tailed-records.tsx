@@ -17,6 +17,12 @@ export function TailedRecords({ query }: { readonly query: RecordQuery }): React
   const { view, error } = useTail(query, isRunning);
   const { records = [], received = 0, skippedOffsets = 0n, unavailablePartitions: unavailable = [] } = view ?? {};
   const state = !isRunning ? 'Stopped' : error ? 'Disconnected' : view ? 'Live' : 'Connecting';
+  const retained = {
+    records,
+    unavailablePartitionIndexes: unavailable,
+    skippedRecordCount: view?.untested ?? 0,
+    droppedRecordCount: received - records.length + Number(skippedOffsets),
+  };
   const status = (
     <>
       <span role="status">
@@ -40,6 +46,7 @@ export function TailedRecords({ query }: { readonly query: RecordQuery }): React
       <RecordTable
         query={query}
         records={records}
+        exported={() => [retained]}
         status={status}
         button={<Button onPress={() => setRunning(!isRunning)}>{isRunning ? 'Stop' : 'Resume'}</Button>}
         empty={

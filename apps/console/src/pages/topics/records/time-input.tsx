@@ -1,6 +1,5 @@
-import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import type { ReactNode } from 'react';
-import { formatTime } from '../../../format/time';
+import { formatLocalTime, formatZone } from '../../../format/time';
 
 interface TimeInputProps {
   readonly label: string;
@@ -10,17 +9,20 @@ interface TimeInputProps {
   readonly onChange: (time: string) => void;
 }
 
-/** An input for a time in the browser's time zone. */
+/** An input for a time in the browser's time zone, which it shows. */
 export function TimeInput({ label, initial, onChange }: TimeInputProps): ReactNode {
   const ms = Date.parse(initial);
   return (
-    <input
-      type="datetime-local"
-      step={1}
-      max="9999-12-31T00:00"
-      aria-label={label}
-      defaultValue={Number.isNaN(ms) ? '' : formatTime(timestampFromMs(ms)).replace(' ', 'T')}
-      onChange={({ target }) => onChange(target.value && new Date(target.value).toISOString())}
-    />
+    <div className="row">
+      <input
+        type="datetime-local"
+        step={1}
+        max="9999-12-31T00:00"
+        aria-label={label}
+        defaultValue={Number.isNaN(ms) ? '' : formatLocalTime(ms)}
+        onChange={({ target }) => onChange(target.value && new Date(target.value).toISOString())}
+      />
+      <span className="muted">{formatZone(ms)}</span>
+    </div>
   );
 }

@@ -1,15 +1,14 @@
-import { createClient, type Transport } from '@connectrpc/connect';
+import type { Transport } from '@connectrpc/connect';
 import { useTransport } from '@connectrpc/connect-query';
-import { RecordService, type Record as KafkaRecord } from '@milena/proto/admin/record';
+import type { Record as KafkaRecord } from '@milena/proto/admin/record';
 import { useEffect, useState } from 'react';
 import { isGatewayUnreachable } from '../../../api/describe-error';
 import type { ListWindow } from '../../../api/use-local-pages';
 import { useOutage } from '../../../api/use-outage';
+import { readRecords } from './read-records';
 import { BYTES_MAX, heldBytes, RECORDS_MAX } from './record-limits';
 import type { RecordQuery } from './record-query';
 
-/** Short calls report progress often, and end soon after the user has stopped the search. */
-const CALL_DURATION = { seconds: 1n };
 /** A scan pauses after this many calls, so that a forgotten tab does not read terabytes. */
 const CALLS_MAX = 30;
 
@@ -102,17 +101,8 @@ async function readPage(
   scan: RecordScan,
   signal: AbortSignal,
 ): Promise<RecordScan> {
-  const client = createClient(RecordService, transport);
   const request = { ...query, pageToken: scan.pageToken, pageSize: RECORDS_MAX - scan.records.length };
-  const page =
-    query.filter === undefined
-      ? {
-          ...(await client.listRecords(request, { signal })),
-          scannedRecordCount: 0,
-          scannedBytes: 0,
-          skippedRecordCount: 0,
-        }
-      : await client.searchRecords({ ...request, maxDuration: CALL_DURATION }, { signal });
+  const page = await readRecords(transport, request, signal);
   const records = [...scan.records, ...page.records];
   const isFull = records.length >= RECORDS_MAX || heldBytes(records) >= BYTES_MAX;
   const unfinished = scan.calls + 1 < CALLS_MAX ? 'running' : 'paused';
