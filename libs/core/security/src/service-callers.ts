@@ -31,7 +31,8 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows(RAFT, 'ConfirmUnformatted', ['controller', 'broker']),
   // A fetch with a voter's replica key also needs the controller role, which the Raft service checks (VoterAccess).
   ...rows(RAFT, 'Fetch FetchSnapshot ReadIndex', PROCESS_ROLES),
-  ...rows('raft.v1.HistoryService', 'DescribeHistory ReadHistory ReadHistorySnapshot', ['gateway']),
+  ...rows('raft.v1.HistoryService', 'DescribeHistory ReadHistorySnapshot', ['gateway']),
+  ...rows('raft.v1.HistoryService', 'ReadHistory', ['gateway', 'broker']),
   ...rows(RAFT, 'DescribeQuorum', SERVICE_ROLES),
   ...rows(RAFT, 'AddVoter RemoveVoter', ['controller', 'broker', 'gateway', 'operator']),
   ...rows('controller.v1.ControllerLifecycleService', 'RegisterController', ['controller']),

@@ -229,6 +229,7 @@ export class BrokerServer {
       metadataLog,
       onCommittedLeaderChange() {},
       onLocalReplayDone: undefined,
+      readsAhead: true,
       publishFrom: this.#isZookeeperMode ? undefined : isOwnRegistration,
       publish: (delta, newest) => this.#published(delta, newest),
       onLeaderChange: () => this.#lifecycle.controllerChanged(),

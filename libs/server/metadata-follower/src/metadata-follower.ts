@@ -66,6 +66,8 @@ export interface MetadataFollowerOptions {
   readonly onCommittedLeaderChange: (change: CommittedLeaderChange) => void;
   /** See MetadataLogListener.onLocalReplayDone. */
   readonly onLocalReplayDone: (() => void) | undefined;
+  /** See MetadataLogListener.readsAhead. */
+  readonly readsAhead?: boolean;
 }
 
 interface DecodedBatch extends Omit<CommittedBatch, 'records'> {
@@ -79,6 +81,7 @@ interface DecodedBatch extends Omit<CommittedBatch, 'records'> {
  */
 export class MetadataFollower implements MetadataLogListener {
   readonly onLocalReplayDone: (() => void) | undefined;
+  readonly readsAhead: boolean;
   #image = emptyImage;
   /** Replayed but not yet published. */
   #backlog: MetadataDelta | undefined;
@@ -95,6 +98,7 @@ export class MetadataFollower implements MetadataLogListener {
   constructor(private readonly options: MetadataFollowerOptions) {
     this.#isCurrent = options.publishFrom === undefined;
     this.onLocalReplayDone = options.onLocalReplayDone;
+    this.readsAhead = options.readsAhead === true;
     if (options.snapshots === undefined) return;
     const { logger, ...settings } = options.snapshots;
     this.#generator = new SnapshotGenerator({

@@ -91,6 +91,11 @@ export interface MetadataLogListener {
    */
   readonly onLocalReplayDone: (() => void) | undefined;
   /**
+   * If true, the listener gets committed batches from other voters while this node's disk is stalled. It can then be
+   * ahead of the local log and of `highWatermark`, so it must not act on `onLeader`.
+   */
+  readonly readsAhead?: boolean;
+  /**
    * Reports that this node is the leader of `epoch`, the epoch's first record is committed, and everything before its
    * offset, `startOffset`, has been delivered (KAFKA-15345). From now on `append` may be called with this epoch. Work
    * that the previous leader left unfinished is traced under `trace`.

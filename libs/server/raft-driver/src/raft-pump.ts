@@ -17,6 +17,7 @@ import {
 } from '@milena/raft';
 import { createCommitDelivery } from './delivery/commit-delivery';
 import { leaderInfo } from './delivery/listener-progress';
+import { ReadAhead } from './delivery/read-ahead';
 import { createEffectQueue, type EffectQueue } from './effect-queue';
 import { createGroupFlush, type GroupFlush } from './group-flush';
 import { LeadershipConfirmations } from './leadership-confirmations';
@@ -97,6 +98,7 @@ class Pump implements RaftPump {
   readonly #confirmations = new LeadershipConfirmations();
   readonly #logId: LogId;
   readonly #reads: ReplicaReads;
+  readonly #readAhead: ReadAhead;
   readonly #metrics: RaftMetrics;
   readonly #tracing: RaftTracing | undefined;
   #quorumState: QuorumState;
@@ -137,6 +139,7 @@ class Pump implements RaftPump {
       onFatal,
       committedAtStart: minOffset(options.mark?.offset ?? ZERO_OFFSET, log.logEndOffset),
     });
+    this.#readAhead = this.#createReadAhead();
     this.#queue = this.#orderEffects();
     this.#snapshots = this.#manageSnapshots();
     this.#flush = this.#mergeFlushes();
@@ -276,6 +279,7 @@ class Pump implements RaftPump {
     this.#connections.close();
     this.#queue.close();
     this.#delivery.close();
+    this.#readAhead.close();
     this.#client.close();
     this.#confirmations.close();
     this.#options.service?.close();
@@ -300,6 +304,18 @@ class Pump implements RaftPump {
     }
   }
 
+  #createReadAhead(): ReadAhead {
+    const { driver, queue } = this.#options;
+    return new ReadAhead({
+      platform: driver.platform,
+      connector: driver.connector,
+      voters: () => this.#raft.voters.voters.flatMap(({ key, endpoint }) => (key.id === driver.nodeId ? [] : endpoint)),
+      isBufferFull: () => queue.queuedBytes >= queue.bytesMax,
+      waiting: () => this.#delivery.waiting(),
+      onRead: () => this.#delivery.run(),
+    });
+  }
+
   #orderEffects(): EffectQueue {
     const { clock } = this.#options.driver.platform;
     return createEffectQueue({
@@ -307,7 +323,7 @@ class Pump implements RaftPump {
         this.#quorumState = state;
         const beganMs = clock.monotonicMs();
         this.#resignIfDeposed();
-        await this.#options.persist(state, this.#raft.kraftVersion);
+        await this.#readAhead.waitsFor(this.#options.persist(state, this.#raft.kraftVersion));
         this.#raft.stateStored(clock.monotonicMs() - beganMs);
       },
       carryOut: (effects) => this.#executeEffects(effects),
@@ -317,7 +333,7 @@ class Pump implements RaftPump {
 
   #mergeFlushes(): GroupFlush<LogFlush> {
     return createGroupFlush({
-      flush: () => this.#options.log.flush(),
+      flush: () => this.#readAhead.waitsFor(this.#options.log.flush()),
       onFlushed: (flush) => {
         this.#noteCommitted();
         this.#input(() => this.#raft.flushed(flush));
@@ -422,6 +438,7 @@ class Pump implements RaftPump {
       if (effects.leadership !== undefined) this.#tracing?.entered(effects.leadership, this.#options.log.logEndOffset);
       this.#timer.set(effects.nextTickMs);
       this.#queue.push(this.#inForm(effects));
+      this.#readAhead.check();
       return result;
     } catch (error) {
       this.#fail(error);

@@ -133,7 +133,8 @@ const CLAIMS: readonly Claim[] = [
   ['a reader of the lag of mirrors', ['gateway', 'broker'], { MirrorFetcherService: 'DescribeMirrorPartitions' }],
   ['a reader of all schema ids', ['broker'], { RegistryService: 'ListSchemaIds' }],
   ['a stateless service', ['gateway', 'zookeeper', 'registry'], { NodeRelayService: 'AttachNode' }],
-  ['a reader of the metadata log', ['gateway'], { HistoryService: 'DescribeHistory ReadHistory ReadHistorySnapshot' }],
+  ['a reader of the metadata log', ['gateway'], { HistoryService: 'DescribeHistory ReadHistorySnapshot' }],
+  ['a reader of committed batches', ['gateway', 'broker'], { HistoryService: 'ReadHistory' }],
   [
     'no identity',
     SERVICE_ROLES,

@@ -20,6 +20,8 @@ export interface CommitDelivery {
   run(): void;
   /** Schedules `run` for a later turn of the event loop. */
   runSoon(): void;
+  /** The listeners with `readsAhead` that have been given everything that this node has. */
+  waiting(): readonly ListenerProgress[];
   /** The registered listeners, for notifications that do not come from the log. */
   readonly listeners: readonly MetadataLogListener[];
   close(): void;
@@ -103,6 +105,7 @@ export function createCommitDelivery(options: CommitDeliveryOptions): CommitDeli
     },
     run,
     runSoon,
+    waiting: () => progresses.filter((each) => each.listener.readsAhead === true && each.isCaughtUp(highWatermark)),
     get listeners() {
       return progresses.map(({ listener }) => listener);
     },

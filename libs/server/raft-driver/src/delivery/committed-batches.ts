@@ -44,15 +44,20 @@ export class CommittedBatches {
   /** Returns the next chunk of batches between `from` and `highWatermark`, at least one. */
   next(from: Offset, highWatermark: Offset): readonly DeliveredBatch[] {
     if (this.#last?.from === from && this.#last.upTo === highWatermark) return this.#last.batches;
-    const records = this.log.read(from, CHUNK_BYTES);
+    const batches = this.chunkOf(batchesOf(this.log.read(from, CHUNK_BYTES)), from, highWatermark);
+    this.#last = { from, upTo: highWatermark, batches };
+    return batches;
+  }
+
+  /** Like `next`, from batches that begin at `from`. */
+  chunkOf(views: Iterable<BatchView>, from: Offset, highWatermark: Offset): readonly DeliveredBatch[] {
     const batches: DeliveredBatch[] = [];
-    for (const view of batchesOf(records)) {
+    for (const view of views) {
       if (view.header.lastOffset >= highWatermark) break;
       if (batches.length > 0 && view.header.nextOffset - from > CHUNK_RECORDS) break;
       batches.push(new DeliveredBatch(view, this.tracing?.traceOf(view.header.lastOffset)));
     }
     invariant(batches.length > 0, 'the log must contain the records below the high watermark', { from, highWatermark });
-    this.#last = { from, upTo: highWatermark, batches };
     return batches;
   }
 }

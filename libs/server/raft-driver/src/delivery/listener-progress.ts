@@ -30,6 +30,11 @@ interface Loading {
   readonly steps: Iterator<void>;
 }
 
+/** The end offset (exclusive) of what a listener was given, with the epoch and the timestamp of its last batch. */
+export interface DeliveredEnd extends OffsetAndEpoch {
+  readonly timestamp: TimestampMs;
+}
+
 /** Converts the state machine's Leadership to the LeaderInfo that listeners and callers get. */
 export function leaderInfo({ leaderId, epoch, leaderEndpoint }: Leadership): LeaderInfo {
   return leaderEndpoint === undefined ? { leaderId, epoch } : { leaderId, epoch, endpoint: leaderEndpoint };
@@ -59,6 +64,9 @@ export class ListenerProgress {
   #snapshot: OpenSnapshot | undefined;
   /** The batches at `#nextOffset`, from their read until their delivery. */
   #chunk: readonly DeliveredBatch[] = [];
+  /** Committed batches from another voter, which the local log may lack. */
+  #ahead: readonly BatchView[] = [];
+  #deliveredEnd: DeliveredEnd | undefined;
   #isReading = false;
   #isReplaying: boolean;
 
@@ -79,6 +87,25 @@ export class ListenerProgress {
     return this.#nextOffset;
   }
 
+  /** Undefined before the first snapshot or batch. */
+  get deliveredEnd(): DeliveredEnd | undefined {
+    return this.#deliveredEnd;
+  }
+
+  /** Whether the listener has been given everything below `highWatermark`, and everything that was supplied. */
+  isCaughtUp(highWatermark: Offset): boolean {
+    return !this.#isReplaying && this.#nextOffset >= this.#committedEnd(highWatermark);
+  }
+
+  /** Adds consecutive committed batches from another voter. They must not begin after `nextOffset`. */
+  supply(batches: readonly BatchView[]): void {
+    this.#ahead = batches;
+  }
+
+  #committedEnd(highWatermark: Offset): Offset {
+    return maxOffset(highWatermark, this.#ahead.at(-1)?.header.nextOffset ?? ZERO_OFFSET);
+  }
+
   /** Whether the listener is in the middle of a snapshot or a batch. It gets no other callbacks meanwhile. */
   get isLoading(): boolean {
     return this.#loading !== undefined;
@@ -86,7 +113,7 @@ export class ListenerProgress {
 
   /** Whether the listener is behind, and its next chunk is not being read from the disk. */
   canDeliver(highWatermark: Offset): boolean {
-    return !this.#isReading && (this.#isReplaying || this.#nextOffset < highWatermark);
+    return !this.#isReading && !this.isCaughtUp(highWatermark);
   }
 
   /** Aborts the steps in progress. Called when delivery stops. */
@@ -137,8 +164,9 @@ export class ListenerProgress {
    * Delivers the next chunk below `highWatermark`, either batches or part of a snapshot. Stops when `shouldContinue` is false.
    */
   deliverChunk(highWatermark: Offset, shouldContinue: () => boolean): void {
-    if (this.#nextOffset >= highWatermark || this.#isReading) return;
+    if (this.#nextOffset >= this.#committedEnd(highWatermark) || this.#isReading) return;
     if (this.#loading !== undefined) this.#takeSteps(this.#loading, STEPS.turn, shouldContinue);
+    else if (this.#nextOffset >= highWatermark) this.#deliverAhead(shouldContinue);
     else if (!this.#beginSnapshot(highWatermark, shouldContinue)) this.#deliverBatches(highWatermark, shouldContinue);
     if (shouldContinue() && !this.isLoading && !this.#isReading) this.listener.onDelivered(this.#nextOffset);
   }
@@ -162,9 +190,22 @@ export class ListenerProgress {
     if (this.#chunk.length === 0 && !this.#hasRead(read)) return;
     const chunk = this.#chunk;
     this.#chunk = [];
+    this.#deliver(chunk, shouldContinue);
+  }
+
+  #deliverAhead(shouldContinue: () => boolean): void {
+    const from = this.#nextOffset;
+    const ahead = this.#ahead.filter(({ header }) => header.baseOffset >= from);
+    this.#chunk = [];
+    this.#deliver(this.sources.batches.chunkOf(ahead, from, this.#committedEnd(from)), shouldContinue);
+  }
+
+  #deliver(chunk: readonly DeliveredBatch[], shouldContinue: () => boolean): void {
     for (const batch of chunk) {
       if (!shouldContinue()) return;
       const { header } = batch.view;
+      const { nextOffset: offset, partitionLeaderEpoch: epoch, maxTimestamp: timestamp } = header;
+      this.#deliveredEnd = { offset, epoch, timestamp };
       const steps = header.isControl
         ? this.#notifyControlBatch(batch.view)
         : this.listener.onCommitted(batch.committed);
@@ -198,6 +239,7 @@ export class ListenerProgress {
     const { id, timestamp } = snapshot;
     const steps = this.listener.onSnapshot(snapshot);
     this.#untold = { epoch: id.epoch, timestamp };
+    this.#deliveredEnd = { ...id, timestamp };
     if (steps === undefined) this.#loaded(id.offset);
     else {
       this.#loading = { end: id.offset, steps: steps[Symbol.iterator]() };

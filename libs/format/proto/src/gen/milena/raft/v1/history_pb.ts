@@ -185,9 +185,9 @@ export const ReadHistorySnapshotResponseSchema: GenMessage<ReadHistorySnapshotRe
   messageDesc(file_milena_raft_v1_history, 5);
 
 /**
- * Returns the committed part of a controller's metadata log to admin gateways, which may have no disk. The controller
- * decodes nothing: a call is one index lookup or one read of 256 KiB. A controller that does not know the high watermark
- * responds with NOT_CONTROLLER.
+ * Returns the committed part of a controller's metadata log to admin gateways, which may have no disk, and to brokers
+ * whose disk is stalled. The controller decodes nothing: a call is one index lookup or one read of 256 KiB. A controller
+ * that does not know the high watermark responds with NOT_CONTROLLER.
  *
  * @generated from service milena.raft.v1.HistoryService
  */
