@@ -24,6 +24,8 @@ export interface ReplicaEpochEndResult {
   readonly error: ErrorName;
   readonly leaderEpoch: number;
   readonly endOffset: number;
+  /** Absent after an error, and from a leader of an older version. */
+  readonly highWatermark?: Offset;
 }
 
 /** Response to a ReplicaEpochEndRequest, with one result per query, in the same order. */

@@ -23,7 +23,7 @@ export class BrokerPeers {
 
   constructor(
     private readonly options: BrokerPeersOptions,
-    purpose: 'transactions' | 'share groups' | 'restart check' | 'repair' | 'backup' | 'mirror',
+    purpose: 'transactions' | 'share groups' | 'restart check' | 'repair' | 'backup' | 'mirror' | 'handover',
   ) {
     const { connector } = options;
     this.#channels = createChannelCache({ connector, purpose, maxConnections: CONNECTIONS_MAX });

@@ -1,4 +1,4 @@
-import { isServerConfigChanged, serverConfigLayers, type BrokerConfig } from '@milena/broker-lifecycle';
+import { BrokerPeers, isServerConfigChanged, serverConfigLayers, type BrokerConfig } from '@milena/broker-lifecycle';
 import { layeredServerConfig, withoutDynamicConfigs, type EffectiveServerConfig } from '@milena/config-schema';
 import type { ActiveControllerChannel } from '@milena/controller-client';
 import type { LogAppend } from '@milena/log-store';
@@ -48,6 +48,7 @@ import { AlterPartitionSender } from './replication/alter-partition-sender';
 import { createReplicaFetchers } from './replication/create-replica-fetchers';
 import { registerFetcherMetrics } from './replication/fetcher-metrics';
 import { FollowerSessions } from './replication/follower-sessions';
+import { HandedOverAcks } from './replication/handed-over-acks';
 import type { ReplicaFetchers } from './replication/replica-fetchers';
 import { registerReplicaMetrics, type IsrChangeCounters } from './replication/replica-metrics';
 import { serveReplicas } from './replication/replica-service';
@@ -106,6 +107,7 @@ export class BrokerReplicas implements ReplicaManager {
   readonly unreplicatedWrites = new UnreplicatedWrites(() => this.options.onUnreplicatedWrite());
   readonly #hosted: HostedPartitions;
   readonly #pendingAcks: ProducePurgatory;
+  readonly #handedOverAcks: HandedOverAcks;
   readonly #pendingDeletions: DeleteRecordsPurgatory;
   readonly #tracedAppends = new TracedAppends();
   readonly #appendContext: AppendContext;
@@ -146,6 +148,7 @@ export class BrokerReplicas implements ReplicaManager {
     this.throughput = new ThroughputSampler({ clock, timers, meter, traffic: this.#traffic, topicExists });
     this.#queries = new PartitionQueries(this.#hosted, { clock, compressor, remoteReads });
     this.#pendingAcks = new ProducePurgatory(platform, limits.pendingProduceMax);
+    this.#handedOverAcks = this.#createHandedOverAcks();
     const isAlive = (brokerId: number): boolean => image().broker(brokerId)?.fenced === false;
     this.#pendingDeletions = new DeleteRecordsPurgatory({ clock, timers, hosted: this.#hosted, isAlive });
     this.#decompression = new ProduceDecompression(meter, withoutDynamicConfigs(server));
@@ -326,6 +329,7 @@ export class BrokerReplicas implements ReplicaManager {
     this.#fetchers.close();
     this.#sender.close();
     this.#assignmentsManager?.close();
+    this.#handedOverAcks.close();
     for (const partition of this.#hosted.all()) partition.close('NOT_LEADER_OR_FOLLOWER');
     this.#pendingAcks.close('NOT_LEADER_OR_FOLLOWER');
     this.#pendingDeletions.close();
@@ -344,6 +348,12 @@ export class BrokerReplicas implements ReplicaManager {
     return this.#followers.parked.deferCompletion(() =>
       uncommitted.deferCompletion(() => committed.deferCompletion(work)),
     );
+  }
+
+  #createHandedOverAcks(): HandedOverAcks {
+    const { platform, config, image, brokerEpoch } = this.options;
+    const peers = new BrokerPeers(this.options, 'handover');
+    return new HandedOverAcks({ ...platform, config, peers, image, brokerEpoch });
   }
 
   #createStallMonitor(stallTimeoutMs: number): StallMonitor {
@@ -487,6 +497,7 @@ export class BrokerReplicas implements ReplicaManager {
       onRecordsDeleted: () => this.#followers.changed(partition),
       onFinalLocalStartChanged: () => this.#fetchers.positionChanged(partition),
       onFollowerDeletedRecords: () => this.#pendingDeletions.changed(partition),
+      onAcksLeft: (ended) => this.#handedOverAcks.add(partition, ended),
       onProposal: (proposal) => {
         const isr = proposal.newIsr.map(({ brokerId }) => brokerId);
         if (proposal.kind !== 'resign') this.#isrChangeCounters[proposal.kind].add(1);

@@ -26,7 +26,7 @@ describe('a stalled log directory', () => {
     const response = freeze(fixture, 1);
     await fixture.time.advance(FAILOVER_MS);
     expect(fixture.partition).toMatchObject({ leader: 2, isr: [2, 3] });
-    expect(response.outcome?.error).toBe('NOT_LEADER_OR_FOLLOWER');
+    expect(response.outcome).toMatchObject({ error: 'NONE', baseOffset: 1 });
     expect((await fixture.produced(2, ['during'], { timeoutMs: 100 })).error).toBe('NONE');
     const { partitionEpoch } = fixture.partition;
     await fixture.time.advance(60_000);

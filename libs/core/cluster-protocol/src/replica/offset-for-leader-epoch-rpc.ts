@@ -49,11 +49,12 @@ export const offsetForLeaderEpochRpc = {
   },
 
   encodeResponse({ responses }: ReplicaEpochEndResponse): Uint8Array {
-    const topics = groupByTopic(responses, ({ partition, error, leaderEpoch, endOffset }) => ({
+    const topics = groupByTopic(responses, ({ partition, error, leaderEpoch, endOffset, highWatermark }) => ({
       index: partition,
       errorCode: errorCode(error),
       leaderEpoch,
       endOffset: BigInt(endOffset),
+      ...(highWatermark !== undefined && { highWatermark: BigInt(highWatermark) }),
     }));
     return toBinary(OffsetForLeaderEpochResponseSchema, create(OffsetForLeaderEpochResponseSchema, { topics }));
   },
@@ -68,6 +69,7 @@ export const offsetForLeaderEpochRpc = {
           error: errorName(partition.errorCode),
           leaderEpoch: naturalOrNoneFromWire(partition.leaderEpoch, 'epoch'),
           endOffset: offsetOrNoneFromWire(partition.endOffset),
+          ...(partition.highWatermark !== undefined && { highWatermark: offsetFromWire(partition.highWatermark) }),
         })),
       ),
     };

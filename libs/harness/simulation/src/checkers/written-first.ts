@@ -20,10 +20,13 @@ interface WritingBroker extends Pick<WatchedBroker, 'nodeId' | 'host' | 'image' 
   replica(topicPartition: TopicPartition): PartitionLog | undefined;
 }
 
+/** The brokers of each run. */
+const BROKERS = new WeakMap<World, readonly WritingBroker[]>();
+
 /**
  * Checks W1 on a broker with writer threads: the kernel has every record that the broker acknowledges to a producer, counts
  * for its high watermark as a leader, or confirms with a fetch offset. A lost record would show only after a `kill -9` at
- * the right moment, and only if no other replica had it.
+ * the right moment, and only if no other replica had it. A former leader may acknowledge what other brokers have written.
  */
 export class WrittenFirst {
   /** The offset up to which each log was found in the files, since its last truncation. */
@@ -35,6 +38,7 @@ export class WrittenFirst {
     private readonly world: World,
     private readonly broker: WritingBroker,
   ) {
+    BROKERS.set(world, [...(BROKERS.get(world) ?? []), broker]);
     world.onSend((host) => {
       if (host === broker.host) for (const log of broker.replicas()) this.#checkHighWatermark(log);
     });
@@ -46,7 +50,8 @@ export class WrittenFirst {
       append: (request, respond) =>
         replicas.append(request, (outcomes) => {
           for (const { topicPartition, error, baseOffset } of request.acks === 0 ? [] : outcomes) {
-            if (error === 'NONE') this.#check(this.broker.replica(topicPartition), baseOffset + 1, 'acknowledges');
+            if (error !== 'NONE' || this.#isWrittenBySuccessor(topicPartition, baseOffset)) continue;
+            this.#check(this.broker.replica(topicPartition), baseOffset + 1, 'acknowledges');
           }
           respond(outcomes);
         }),
@@ -69,6 +74,18 @@ export class WrittenFirst {
         },
       });
     return { connect: (endpoint, purpose) => watch(connector.connect(endpoint, purpose)) };
+  }
+
+  /** Whether this broker has lost the leadership, and the files of another have its record at `at`. */
+  #isWrittenBySuccessor(topicPartition: TopicPartition, at: number): boolean {
+    const { broker } = this;
+    const own = broker.replica(topicPartition);
+    const state = broker.image()?.partition(own?.topicId ?? '', topicPartition.partition);
+    if (own === undefined || state?.leader === broker.nodeId) return false;
+    return (BROKERS.get(this.world) ?? []).some((other) => {
+      const log = other === broker ? undefined : other.replica(topicPartition);
+      return log?.epochAt(offset(at)) === own.epochAt(offset(at)) && hasRecord(other.machine.disk, log, at);
+    });
   }
 
   #checkFetch(message: Uint8Array): void {

@@ -53,6 +53,20 @@ export class AckQueue {
     }
   }
 
+  /** Whether an entry waits for an offset that is at most `offset`. */
+  waitsWithin(offset: Offset): boolean {
+    return (this.#first()?.endOffset ?? Infinity) <= offset;
+  }
+
+  /** Empties this queue, and returns a new one with the entries whose request still waits. */
+  take(): AckQueue {
+    const taken = new AckQueue();
+    taken.#entries = this.#entries.filter((entry) => entry?.waiter.hasResponse === false);
+    this.#entries = [];
+    this.#head = 0;
+    return taken;
+  }
+
   /** Drops completed requests from the front, so that they do not accumulate while the offset does not advance. */
   prune(): void {
     while (this.#first()?.waiter.hasResponse === true) this.#drop();

@@ -1,6 +1,15 @@
-import type { Offset } from '@milena/model';
+import type { ErrorName, Offset } from '@milena/model';
 import type { IsrProposal } from '@milena/replication';
+import type { AckQueue } from './ack-queue';
 import type { Isolation } from './isolation';
+
+/** The produce requests that were waiting when a leadership ended. */
+export interface EndedLeadership {
+  readonly leaderEpoch: number;
+  readonly acks: AckQueue;
+  /** The error for the requests whose records are not known to be committed. */
+  readonly error: ErrorName;
+}
 
 /**
  * Callbacks from one partition to the replica manager. They run synchronously inside the operation that caused them,
@@ -23,6 +32,8 @@ export interface PartitionEvents {
   onFollowerDeletedRecords(): void;
   /** The leader or leader epoch changed, or the partition was closed. Delayed requests must check it again. */
   onRoleChanged(): void;
+  /** The leadership has ended while produce requests were waiting. The receiver must complete them. */
+  onAcksLeft(ended: EndedLeadership): void;
   /** The leader proposes an ISR change, which must be sent to the controller. */
   onProposal(proposal: IsrProposal): void;
   /** A follower is about to discard its log, which ends below the leader's purge offset, and to copy it again. */

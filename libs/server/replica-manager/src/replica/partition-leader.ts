@@ -63,11 +63,13 @@ export class PartitionLeader {
     this.#isrChanged(state);
   }
 
-  /** Stops leading, and fails the produce requests that are waiting. */
+  /** Stops leading, and hands over the produce requests that are waiting. */
   end(error: ErrorName): void {
+    const { leaderState, events } = this.replica;
     this.replica.endLeadership();
-    this.replicatedAcks.fail(error);
-    this.localAcks.fail(error);
+    if (leaderState === undefined) return;
+    for (const acks of [this.replicatedAcks.take(), this.localAcks.take()])
+      if (acks.size > 0) events.onAcksLeft({ leaderEpoch: leaderState.leaderEpoch, acks, error });
   }
 
   /** Appends validated batches, as `PartitionLog.appendAsLeader`. The caller must have checked that this broker is the leader. */

@@ -194,7 +194,8 @@ function handleOffsetForLeaderEpoch(bytes: Uint8Array, options: ReplicaServiceOp
       ...query,
       topicPartition: partition.topicPartition,
     });
-    return { topicId, partition: index, error, leaderEpoch, endOffset };
+    const committed = error === 'NONE' && { highWatermark: partition.highWatermark };
+    return { topicId, partition: index, error, leaderEpoch, endOffset, ...committed };
   });
   return success(offsetForLeaderEpochRpc.encodeResponse({ responses }));
 }

@@ -171,14 +171,14 @@ describe('leader change', () => {
     expect(fixture.epochEnd(1, 0)).toMatchObject({ leaderEpoch: 0, endOffset: 1 });
   });
 
-  test('requests waiting at the old leader fail at once', async () => {
+  test('at the old leader, a waiting fetch fails at once, and a record that the new leader commits is acknowledged', async () => {
     const fixture = await threeReplicas();
     fixture.network.block('host3', 'host1');
     const produce = fixture.produce(1, ['a']);
     const fetch = fixture.fetch(1, 0, { maxWaitMs: 10_000 });
     fixture.changePartition({ leader: 2, isr: [2] });
     await fixture.time.advance(5);
-    expect(produce.outcome?.error).toBe('NOT_LEADER_OR_FOLLOWER');
+    expect(produce.outcome?.error).toBe('NONE');
     expect(fetch.outcome).toMatchObject({
       error: 'NOT_LEADER_OR_FOLLOWER',
       currentLeader: { leaderId: 2, leaderEpoch: 1 },
