@@ -4,7 +4,7 @@
 //   --regressions    the seeds and scenarios of regressions.json, each of which once found a bug
 //   --minutes N      no seed begins later than that: a slow machine plays fewer of them, and a fifth at least
 //   --seed N         this one alone; when it fails, what its nodes logged is printed
-//   --profile NAME   quorum, controller, zookeeper, cluster, bit-rot, fencing, kafka-client, schema-registry,
+//   --profile NAME   quorum, controller, zookeeper, cluster, bit-rot, fencing, combined, kafka-client, schema-registry,
 //                    tiered-storage, tiering-operator, backup, mirror, balancing, machines, zookeeper-mode or migration alone
 //   --writes MODE    queued (writer threads) or inline; by default a planted bug has its own mode, and otherwise the seed decides
 //   --determinism    every seed four times (determinism.ts): the event hashes must be equal

@@ -74,6 +74,7 @@ export const NOT_SECURED = {
     'storage/corrupt-files',
     'storage/event-loop-system-calls',
     'storage/file-descriptor-limit',
+    'storage/frozen-combined-node',
     'storage/frozen-directory-ext4',
     'storage/frozen-directory-on-kafka',
     'storage/frozen-directory-xfs',

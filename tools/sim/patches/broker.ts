@@ -18,6 +18,18 @@ export const BROKER_BUGS: PatchedBug[] = [
     patches: [{ file: 'fast-fencing.ts', find: 'Math.max(ofBrokers, history.minInsyncReplicas)', replace: '1' }],
   },
   {
+    bug: 'a broker gets no metadata while the disk of its controller is stalled',
+    profile: 'combined',
+    writes: 'queued',
+    patches: [{ file: 'broker-server.ts', after: 'readsAhead:', find: 'true', replace: 'false' }],
+  },
+  {
+    bug: 'a former leader fails the records that its successor commits',
+    profile: 'combined',
+    writes: 'queued',
+    patches: [{ file: 'handed-over-acks.ts', find: 'this.#task.isClosed', replace: 'true' }],
+  },
+  {
     bug: 'the scrubber ignores the leader epoch of a batch',
     profile: 'bit-rot',
     patches: [{ file: 'segment-reader.ts', find: '!hasExpectedEpoch(this.log, header)', replace: 'false' }],

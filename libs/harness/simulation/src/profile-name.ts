@@ -6,6 +6,7 @@ export type ProfileName =
   | 'cluster'
   | 'bit-rot'
   | 'fencing'
+  | 'combined'
   | 'kafka-client'
   | 'schema-registry'
   | 'tiered-storage'

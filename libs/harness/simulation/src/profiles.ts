@@ -4,6 +4,7 @@ import { runBackupSeed } from './profiles/backup-profile';
 import { runBalancingSeed } from './profiles/balancing-profile';
 import { runBitRotSeed } from './profiles/bit-rot-profile';
 import { runClusterSeed } from './profiles/cluster-profile';
+import { runCombinedSeed } from './profiles/combined-profile';
 import { runControllerSeed } from './profiles/controller-profile';
 import { runFencingSeed } from './profiles/fencing-profile';
 import { runKafkaClientSeed } from './profiles/kafka-client-profile';
@@ -40,6 +41,7 @@ export const PROFILES: readonly Profile[] = [
   profile('cluster', runClusterSeed),
   profile('bit-rot', runBitRotSeed),
   profile('fencing', runFencingSeed),
+  profile('combined', runCombinedSeed),
   profile('kafka-client', runKafkaClientSeed),
   profile('schema-registry', runSchemaRegistrySeed),
   profile('tiered-storage', runTieredStorageSeed),

@@ -215,6 +215,10 @@ export const RARE_STATES = {
     'a firewall rejects a standby controller',
     'a live broker was fenced early',
   ],
+  combined: [
+    'the disk of a partition leader stalled on the active controller',
+    'the disk of a partition leader stalled on a standby controller',
+  ],
   'kafka-client': ['a send of the client failed', 'a member of the client resumed at a committed offset'],
   'schema-registry': [
     'a registry was paused',

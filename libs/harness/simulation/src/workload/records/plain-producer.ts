@@ -7,11 +7,15 @@ import { readToEnd } from './partition-reader';
 
 const PAUSE_MS = 40;
 const PRODUCE_TIMEOUT_MS = 1_000;
+/** How much longer than its timeout the producer waits for the response to a request. */
+const RESPONSE_GRACE_MS = 500;
 
 /** A producer without idempotence or retries. It stays with a partition's leader for as long as that acknowledges. */
 export class PlainProducer {
   /** The values of the acknowledged records. */
   readonly acknowledged = new Set<string>();
+  /** The values of the records whose request got an error or no response. */
+  readonly failed = new Set<string>();
   /** The `acks` of the next requests. */
   acks: 1 | -1 = -1;
   #isStopped = false;
@@ -20,6 +24,7 @@ export class PlainProducer {
     private readonly world: World,
     private readonly client: KafkaClient,
     private readonly partition: TopicPartition,
+    private readonly timeoutMs = PRODUCE_TIMEOUT_MS,
   ) {}
 
   /** Writes one record after the other. Resolves after `stop`. */
@@ -53,15 +58,16 @@ export class PlainProducer {
       records: [{ value: Buffer.from(value) }],
       timestamp: this.world.time.clock.wallMs(),
     });
-    const reply = await this.client.call(leader, produce, 11, {
+    const request = {
       transactionalId: null,
       acks: this.acks,
-      timeoutMs: PRODUCE_TIMEOUT_MS,
+      timeoutMs: this.timeoutMs,
       topicData: [{ name: topic, partitionData: [{ index: partition, records }] }],
-    });
+    };
+    const reply = await this.client.call(leader, produce, 11, request, this.timeoutMs + RESPONSE_GRACE_MS);
     const response = reply?.responses[0]?.partitionResponses[0];
-    if (response?.errorCode !== 0) return false;
-    this.acknowledged.add(value);
-    return true;
+    const isAcknowledged = response?.errorCode === 0;
+    (isAcknowledged ? this.acknowledged : this.failed).add(value);
+    return isAcknowledged;
   }
 }
