@@ -1,62 +1,83 @@
-import { createHash } from 'node:crypto';
-import { once } from 'node:events';
-import { closeSync, constants, mkdirSync, openSync, readFileSync, realpathSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { spawnSync } from 'node:child_process';
+import { closeSync, constants, mkdirSync, openSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Disk, DiskLock } from '@milena/platform';
 import { systemCode } from '../disk-call';
 import { nodeDisk } from '../node-disk';
+import { lockWithSocket, type LockAttempt } from './socket-lock';
 import { windowsDisk } from './windows-disk';
 
 /** The flags of open(2) for an exclusive lock, for which Node.js has no constants: libuv's, and that of macOS and BSD. */
 const EXCLUSIVE_FLAGS = process.platform === 'win32' ? 0x1000_0000 : 0x20 | constants.O_NONBLOCK;
-/**
- * The lengths of the socket names that lock a directory. Node.js 20 pads a name shorter than 108 bytes with zeros, and
- * Bun accepts only 107 bytes. With both names, the kernel lets every two runtimes exclude each other, except those
- * two, which have no name in common.
- */
-const SOCKET_NAME_BYTES = process.versions['bun'] === undefined ? [107, 108] : [107];
+const LOCK_FLAGS = constants.O_CREAT | constants.O_RDWR;
+/** Two processes that start together can both find the other's socket, so each tries again after a random delay. */
+const ATTEMPTS = 4;
+const RETRY_MS_MAX = 50;
 
 /**
  * Creates a directory and locks it until the lock is released or this thread ends for any reason. Returns undefined if
- * the directory is already locked.
+ * the directory is already locked. Throws if it cannot be locked.
  */
 export async function claimDirectory(dir: string): Promise<DiskLock | undefined> {
   mkdirSync(dir, { recursive: true });
+  if (process.platform !== 'linux') return claimByOpening(dir);
+  for (let attempt = 1; ; attempt += 1) {
+    const lock = await claimOnLinux(dir);
+    if (lock !== undefined || attempt === ATTEMPTS) return lock;
+    await delay(Math.random() * RETRY_MS_MAX);
+  }
+}
+
+function claimByOpening(dir: string): DiskLock | undefined {
   try {
-    if (process.platform === 'linux') return await claimSocketNames(dir);
-    const file = openSync(`${dir}/.lock`, constants.O_CREAT | constants.O_RDWR | EXCLUSIVE_FLAGS);
+    const file = openSync(`${dir}/.lock`, LOCK_FLAGS | EXCLUSIVE_FLAGS);
     return { release: () => closeSync(file) };
   } catch (error) {
-    if (['EADDRINUSE', 'EAGAIN', 'EBUSY'].includes(systemCode(error))) return undefined;
+    if (['EAGAIN', 'EBUSY'].includes(systemCode(error))) return undefined;
     throw error;
   }
 }
 
-/** Linux has no flag that locks a file, but it has abstract sockets, whose names disappear with their process. */
-async function claimSocketNames(dir: string): Promise<DiskLock | undefined> {
-  const name = `milena-${createHash('sha256').update(realpathSync(dir)).digest('hex')}`;
-  const servers = SOCKET_NAME_BYTES.map((bytes) =>
-    createServer((socket) => socket.destroy()).listen(`\0${name}`.padEnd(bytes, '-')),
-  );
-  const release = (): void => servers.forEach((server) => server.close());
+/**
+ * Linux has no flag that locks a file, and neither substitute works everywhere, so this takes both. Only flock reaches
+ * other machines and file systems without sockets, and only a socket works in an image without programs.
+ */
+async function claimOnLinux(dir: string): Promise<DiskLock | undefined> {
+  const held: DiskLock[] = [];
+  const release = (): void => held.splice(0).forEach((lock) => lock.release());
+  let isClaimed = false;
   try {
-    await Promise.all(servers.map((server) => once(server, 'listening')));
-  } catch (error) {
-    release();
-    throw error;
+    for (const lock of [lockWithFlock, lockWithSocket]) {
+      const attempt = await lock(dir);
+      if (attempt === 'in-use') return undefined;
+      if (attempt !== 'unsupported') held.unshift(attempt);
+    }
+    isClaimed = held.length > 0;
+    if (isClaimed) return { release };
+    throw new Error(`failed to lock ${dir}: install the program flock, or use a file system that supports Unix sockets`);
+  } finally {
+    if (!isClaimed) release();
   }
-  // Bun and Node.js 20 find each other here. Each binds before it looks, so at least the later one sees the other.
-  if (boundSocketNames(name).size <= servers.length) return { release };
-  release();
-  return undefined;
 }
 
-/** The names of abstract sockets that begin with `prefix`. Returns none in a sandbox that hides the kernel's list. */
-function boundSocketNames(prefix: string): Set<string> {
+/** The lock that flock(1) takes on an inherited descriptor belongs to the open file, and so outlives that program. */
+function lockWithFlock(dir: string): LockAttempt {
+  const file = openSync(`${dir}/.lock`, LOCK_FLAGS);
+  const outcome = runFlock(file);
+  if (outcome === 'locked') return { release: () => closeSync(file) };
+  closeSync(file);
+  return outcome;
+}
+
+function runFlock(file: number): 'locked' | 'in-use' | 'unsupported' {
   try {
-    return new Set(readFileSync('/proc/net/unix', 'latin1').match(new RegExp(`@${prefix}.*`, 'g')));
+    const { status, stderr } = spawnSync('flock', ['-n', '0'], { stdio: [file, 'ignore', 'pipe'] });
+    if (status === 0) return 'locked';
+    // BusyBox exits with 1 after any error, but is silent only about a conflict.
+    return status === 1 && stderr.length === 0 ? 'in-use' : 'unsupported';
   } catch {
-    return new Set();
+    // The permissions of the runtime deny child processes.
+    return 'unsupported';
   }
 }
 

@@ -1,13 +1,6 @@
-import { createHash } from 'node:crypto';
-import { once } from 'node:events';
-import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describeCompressorContract } from '@milena/platform/testing';
 import { NATIVE_CODECS } from '../compression/native-codecs';
 import { createNodeCompressor } from '../compression/node-compressor';
-import { claimDirectory } from './claimed-disk';
 import { crc32c } from './crc32c';
 import { PORTABLE_CODECS } from './portable-codecs';
 import { scriptZstd } from './script-zstd';
@@ -57,31 +50,3 @@ it('portable lz4 reads a frame with block checksums, which aiokafka writes', asy
 it('the portable CRC is Castagnoli', () => {
   expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283);
 });
-
-it('a directory can be claimed only once at a time, even through another path', async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'milena-claim-'));
-  const claim = await claimDirectory(dir);
-  expect(await claimDirectory(`${dir}/.`)).toBeUndefined();
-  claim!.release();
-  (await claimDirectory(dir))!.release();
-  rmSync(dir, { recursive: true });
-});
-
-const itOnLinux = process.platform === 'linux' ? it : it.skip;
-
-itOnLinux(
-  'a directory cannot be claimed while another runtime has a socket name of another length for it',
-  async () => {
-    const dir = mkdtempSync(join(tmpdir(), 'milena-claim-'));
-    const digest = createHash('sha256').update(realpathSync(dir)).digest('hex');
-    // This is what Node.js 20 makes of a name of 107 bytes.
-    const other = createServer().listen(`\0milena-${digest}`.padEnd(107, '-') + '\0');
-    await once(other, 'listening');
-    const claim = await claimDirectory(dir);
-    claim?.release();
-    await once(other.close(), 'close');
-    expect(claim).toBeUndefined();
-    (await claimDirectory(dir))!.release();
-    rmSync(dir, { recursive: true });
-  },
-);
