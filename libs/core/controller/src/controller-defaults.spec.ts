@@ -11,7 +11,12 @@ it.each<[Record<string, string>, boolean]>([
   [{ ...KRAFT, 'controller.quorum.bootstrap.servers': 'a:1,b:1' }, false],
   [{ ...KRAFT, 'controller.quorum.bootstrap.servers': 'a:1,b:1', [KEY]: 'true' }, true],
   [{ ...KRAFT, 'controller.quorum.bootstrap.servers': 'a:1', [KEY]: 'false' }, false],
-  [{ 'broker.id': '1', 'zookeeper.connect': 'a:1,a:2/kafka' }, true],
+  [{ ...KRAFT, 'controller.quorum.bootstrap.servers': 'balancer:1', listeners: 'CONTROLLER://a:1' }, false],
+  [{ ...KRAFT, 'controller.quorum.bootstrap.servers': 'a:1', listeners: 'CONTROLLER://a:1' }, true],
+  [{ ...KRAFT, 'controller.quorum.bootstrap.servers': 'a:1', 'advertised.listeners': 'CONTROLLER://a:1' }, true],
+  [{ 'broker.id': '1', 'zookeeper.connect': 'balancer:1/kafka' }, false],
+  [{ 'broker.id': '1', 'zookeeper.connect': 'localhost/kafka' }, true],
+  [{ 'broker.id': '1', 'zookeeper.connect': 'a:1,a:2/kafka', listeners: 'PLAINTEXT://a:3' }, true],
   [{ 'broker.id': '1', 'zookeeper.connect': 'a,b/kafka' }, false],
 ])('with %j, replicas may share a machine: %s', (keys, isAllowed) => {
   const origin = { source: 'file', place: 'server.properties' } as const;

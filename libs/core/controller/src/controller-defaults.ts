@@ -45,15 +45,21 @@ export function controllerDefaults(
 }
 
 /**
- * Whether the configuration places all controllers, and all ZooKeeper servers, on one host, as in a development cluster.
+ * Whether the configuration places all controllers, and all ZooKeeper servers, on this host, as in a development cluster.
  * The registered brokers cannot show this: the first machine of a new production cluster looks the same, and in ZooKeeper
  * mode a machine that is down has no registrations.
  */
 function isOnOneHost(server: ServerConfig): boolean {
-  const voters = server.list('controller.quorum.voters').map((voter) => voter.replace(/^\d+@/, ''));
+  const voters = hostsOf(server.list('controller.quorum.voters').map((voter) => voter.replace(/^\d+@/, '')));
   const zookeeper = server.string('zookeeper.connect')?.replace(/\/.*/, '').split(',') ?? [];
-  return [voters, server.list('controller.quorum.bootstrap.servers'), zookeeper].every((addresses) => {
-    const hosts = addresses.map((address) => parseEndpoint(address)?.host ?? address.trim());
-    return new Set(hosts.map((host) => (isLoopbackHost(host) ? 'localhost' : host))).size <= 1;
-  });
+  const listeners = [...(server.list('listeners') ?? []), ...(server.list('advertised.listeners') ?? [])];
+  const own = hostsOf(['localhost', ...listeners.map((listener) => listener.replace(/^.*:\/\//, ''))]);
+  // Unlike the address of a voter, one of these may be a load balancer, unless it is known to be this node's own.
+  const isOwnHost = (hosts: ReadonlySet<string>): boolean => hosts.size <= 1 && [...hosts].every((host) => own.has(host));
+  return voters.size <= 1 && [server.list('controller.quorum.bootstrap.servers'), zookeeper].map(hostsOf).every(isOwnHost);
+}
+
+function hostsOf(addresses: readonly string[]): ReadonlySet<string> {
+  const hosts = addresses.map((address) => parseEndpoint(address)?.host ?? address.trim());
+  return new Set(hosts.map((host) => (isLoopbackHost(host) ? 'localhost' : host)));
 }

@@ -29,7 +29,7 @@ export const CONTROLLER_KEYS = {
     type: 'boolean',
     scope: 'controller',
     update: 'read-only',
-    doc: 'Whether a partition may get several replicas on one machine (broker.machine.id) while fewer machines than replicas are registered. If false, such a request is rejected. If not set, it is true only if controller.quorum.voters, controller.quorum.bootstrap.servers and zookeeper.connect each name at most one host, as in a development cluster.',
+    doc: 'Whether a partition may get several replicas on one machine (broker.machine.id) while fewer machines than replicas are registered. If false, such a request is rejected. If not set, it is true only if controller.quorum.voters, controller.quorum.bootstrap.servers and zookeeper.connect name no host but that of this node, as in a development cluster.',
     differs: 'Exists only in Milena.',
   },
   'leader.imbalance.check.interval.seconds': {
