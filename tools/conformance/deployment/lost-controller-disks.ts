@@ -52,9 +52,12 @@ export async function run(_note: Note, { startCluster }: CaseContext) {
     await expectWaiting(cluster, /node \d+ has the metadata of cluster/);
     await checkServing('beside empty controllers');
 
-    // Brokers that are down cannot object. The Helm chart therefore lists them.
+    // Brokers that are down cannot object, so the controllers wait for an empty one, or for all that are listed.
     await eraseControllers(cluster);
     for (const id of brokers) await cluster.kill9('broker', id);
+    startEmptyControllers(cluster, {});
+    await expectWaiting(cluster, /unformatted from any broker/);
+    await eraseControllers(cluster);
     startEmptyControllers(cluster, { 'controller.quorum.auto.bootstrap.brokers': brokers.join() });
     await expectWaiting(cluster, new RegExp(`unformatted from brokers ${brokers.join(', ')}`));
 

@@ -11,8 +11,8 @@ data:
     controller.quorum.bootstrap.servers={{ include "milena.ownControllers" $ }}
     {{- end }}
     {{- /* Outside milena.properties, so that scaling the brokers does not restart the controllers. */}}
-    {{- if and (eq $service "controller") $.Values.broker.enabled }}
-    controller.quorum.auto.bootstrap.brokers={{ include "milena.ids" (dict "root" $ "service" "broker") | replace " " "," }}
+    {{- if eq $service "controller" }}
+    controller.quorum.auto.bootstrap.brokers={{ if $.Values.broker.enabled }}{{ include "milena.ids" (dict "root" $ "service" "broker") | replace " " "," }}{{ end }}
     {{- end }}
   {{- if eq $service "broker" }}
   {{- /* The hook of the next upgrade or rollback reads from here which brokers it must decommission. */}}

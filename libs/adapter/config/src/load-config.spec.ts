@@ -133,6 +133,11 @@ describe('loadConfig', () => {
     });
   });
 
+  it('tells an empty list of the first brokers from a missing one', () => {
+    const listed = (line: string) => configOf(CONTROLLER + line).quorum.autoBootstrapBrokers;
+    expect([listed(''), listed('controller.quorum.auto.bootstrap.brokers=')]).toEqual([undefined, []]);
+  });
+
   it('listens on localhost by default', () => {
     const { listeners } = configOf(BROKER);
     expect(listeners.clients.map(({ bind }) => bind)).toEqual([

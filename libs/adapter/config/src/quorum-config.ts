@@ -25,8 +25,8 @@ export interface QuorumConfig {
   readonly autoFormat: boolean;
   /** `controller.quorum.auto.bootstrap`; always false for a node that is not a controller. */
   readonly autoBootstrap: boolean;
-  /** `controller.quorum.auto.bootstrap.brokers`. */
-  readonly autoBootstrapBrokers: readonly number[];
+  /** `controller.quorum.auto.bootstrap.brokers`; undefined if it is not set, which differs from an empty list. */
+  readonly autoBootstrapBrokers: readonly number[] | undefined;
   /** The `controller.quorum.*` timeouts and size limits. */
   readonly settings: QuorumSettings;
 }
@@ -94,8 +94,9 @@ function automation(
   return { autoJoin, autoFormat, autoBootstrap };
 }
 
-function autoBootstrapBrokers(server: ServerConfig, problems: ConfigProblem[]): readonly number[] {
+function autoBootstrapBrokers(server: ServerConfig, problems: ConfigProblem[]): readonly number[] | undefined {
   const key = 'controller.quorum.auto.bootstrap.brokers';
+  if (!server.isGiven(key)) return undefined;
   const items = server.list(key);
   for (const item of items.filter((each) => !/^\d{1,10}$/.test(each))) {
     problems.push({ origin: server.origin(key), key, message: `must be node ids (got ${JSON.stringify(item)})` });

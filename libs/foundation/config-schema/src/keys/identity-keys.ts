@@ -110,7 +110,7 @@ export const IDENTITY_KEYS = {
     default: '',
     scope: 'controller',
     update: 'read-only',
-    doc: 'Comma-separated node IDs of the brokers that must confirm that they are unformatted before controller.quorum.auto.bootstrap founds a cluster. These brokers need storage.auto.format. Without this list, a broker that is down or unreachable cannot prevent the founding of a second cluster.',
+    doc: 'Comma-separated node IDs of the brokers that must confirm that they are unformatted before controller.quorum.auto.bootstrap founds a cluster. These brokers need storage.auto.format. If not set, any one broker must confirm. If set to an empty value, none must, so brokers that are down cannot prevent the founding of a second cluster.',
     differs: 'Exists only in Milena.',
   },
   'controller.quorum.auto.join.enable': {

@@ -9,6 +9,13 @@ describe('an empty controller', () => {
     expect(objections.objection(LISTEN_MS)).toBeUndefined();
   });
 
+  it('waits for one empty broker if none is listed, because the brokers of an existing cluster may all be down', () => {
+    const objections = new FoundingObjections({ brokerIds: undefined, listenMs: LISTEN_MS });
+    expect(objections.objection(Infinity)).toContain('from any broker');
+    objections.brokerIsUnformatted(7);
+    expect(objections.objection(Infinity)).toBeUndefined();
+  });
+
   it('waits for every listed broker, however long that takes', () => {
     const objections = new FoundingObjections({ brokerIds: [1, 2, 3], listenMs: LISTEN_MS });
     for (const id of [2, 4]) objections.brokerIsUnformatted(id);

@@ -1,6 +1,6 @@
 export interface FoundingObjectionsOptions {
-  /** `controller.quorum.auto.bootstrap.brokers`. */
-  readonly brokerIds: readonly number[];
+  /** `controller.quorum.auto.bootstrap.brokers`; undefined if it is not set, and any one broker must confirm. */
+  readonly brokerIds: readonly number[] | undefined;
   /** How long the controller listens for the nodes of an existing cluster before it agrees, in milliseconds. */
   readonly listenMs: number;
 }
@@ -11,10 +11,12 @@ export interface FoundingObjectionsOptions {
  */
 export class FoundingObjections {
   readonly #unconfirmed: Set<number>;
+  #needsAnyBroker: boolean;
   #existingCluster: string | undefined;
 
   constructor(private readonly options: FoundingObjectionsOptions) {
     this.#unconfirmed = new Set(options.brokerIds);
+    this.#needsAnyBroker = options.brokerIds === undefined;
   }
 
   /**
@@ -29,14 +31,15 @@ export class FoundingObjections {
 
   brokerIsUnformatted(brokerId: number): void {
     this.#unconfirmed.delete(brokerId);
+    this.#needsAnyBroker = false;
   }
 
   /** Why no cluster may be founded, `listenedMs` after the listener opened; undefined if the controller agrees. */
   objection(listenedMs: number): string | undefined {
     if (this.#existingCluster !== undefined) return this.#existingCluster;
-    if (this.#unconfirmed.size > 0) {
-      const ids = [...this.#unconfirmed].join(', ');
-      return `no confirmation of being unformatted from brokers ${ids} (controller.quorum.auto.bootstrap.brokers)`;
+    if (this.#needsAnyBroker || this.#unconfirmed.size > 0) {
+      const brokers = this.#needsAnyBroker ? 'any broker' : `brokers ${[...this.#unconfirmed].join(', ')}`;
+      return `no confirmation of being unformatted from ${brokers} (controller.quorum.auto.bootstrap.brokers)`;
     }
     return listenedMs < this.options.listenMs ? 'listening for the nodes of an existing cluster' : undefined;
   }
