@@ -51,6 +51,8 @@ x-controller-environment: &controller-environment
 x-broker: &broker
   <<: *service
   image: milena-broker
+  # A broker syncs every partition before it exits, and gives up by itself after 30 seconds without progress.
+  stop_grace_period: 900s
   build:
     context: ..
     dockerfile: docker/Dockerfile

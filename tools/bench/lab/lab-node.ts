@@ -5,11 +5,12 @@ import { join } from 'node:path';
 import { CommandFailure } from '@milena/cli-runtime';
 import { loadConfig, propertiesText, type NodeConfig } from '@milena/config';
 import { parseEndpoint, type Endpoint } from '@milena/model';
-import { spawnService, stopService } from '../../../apps/milena/src/dev/service-child.ts';
+import { spawnService } from '../../../apps/milena/src/dev/service-child.ts';
+import { stopChild } from '../../../libs/adapter/telemetry/src/stop-child.ts';
 import type { NodePlan } from './cluster-plan.ts';
 
-/** Shutdown timeout. A broker with tens of thousands of partitions has many logs to close. */
-const STOP_WITHIN_MS = 60_000;
+/** The time without progress after which a node that is stopping is killed. */
+const STALL_TIMEOUT_MS = 60_000;
 
 /** The directory and environment shared by the processes of a lab cluster. */
 export interface LabNodeContext {
@@ -73,6 +74,6 @@ export class LabNode {
     const running = this.#process;
     this.#process = undefined;
     if (signal === 'SIGKILL') running?.kill(signal);
-    if (running !== undefined) await stopService(running, STOP_WITHIN_MS);
+    if (running !== undefined) await stopChild(running, { stallTimeoutMs: STALL_TIMEOUT_MS, onProgress() {} });
   }
 }

@@ -17,7 +17,8 @@ from ._error import MilenaKafkaError
 from ._node import find_node
 
 BUNDLE = Path(__file__).parent / "_bundle"
-EXIT_TIMEOUT_S = 10
+# A cluster with a data directory syncs every partition before the server exits.
+EXIT_TIMEOUT_S = 900
 
 
 class Call(Protocol):

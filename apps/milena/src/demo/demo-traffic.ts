@@ -45,7 +45,7 @@ export function runDemoTraffic(bootstrapServer: string): void {
     },
     isReady: () => !signal.aborted,
   };
-  runService(() => service, { name: 'milena demo', logger: silentLogger, stopWithinMs: STOP_WITHIN_MS });
+  runService(() => service, { name: 'milena demo', logger: silentLogger, stallTimeoutMs: STOP_WITHIN_MS });
 }
 
 /** Restarts a client after every failure, because users stop brokers to see how the cluster reacts. */

@@ -1,4 +1,5 @@
-import { spawnService, stopService } from './service-child';
+import { stopChild } from '@milena/telemetry';
+import { spawnService } from './service-child';
 
 const STOP_WITHIN_MS = 5_000;
 
@@ -14,5 +15,5 @@ export function startDemo(bootstrap: string): DemoChild {
   const argv = [process.execPath, process.argv[1] ?? '', 'demo-traffic', '--bootstrap-server', bootstrap];
   const child = spawnService(argv, process.env);
   child.on('error', (error) => process.stderr.write(`milena: failed to start the demo: ${error.message}\n`));
-  return { stop: () => stopService(child, STOP_WITHIN_MS) };
+  return { stop: () => stopChild(child, { stallTimeoutMs: STOP_WITHIN_MS, onProgress() {} }) };
 }

@@ -13,6 +13,6 @@ export interface DevCluster {
   readonly failed: Promise<never>;
   /** Creates a readiness probe for one service. */
   probe(node: DevNode, security?: ClientSecurity): ReadinessProbe;
-  /** Stops the stateless services, then brokers, then controllers, each with a timeout. */
-  stop(): Promise<void>;
+  /** Stops the stateless services, then brokers, then controllers, and calls `onProgress` after each step. */
+  stop(onProgress: () => void): Promise<void>;
 }

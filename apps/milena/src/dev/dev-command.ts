@@ -7,7 +7,7 @@ import { parseEndpoint } from '@milena/model';
 import { silentLogger } from '@milena/platform';
 import { sizeThreadPool } from '@milena/platform-node';
 import type { Seed } from '@milena/seed';
-import { runService } from '@milena/telemetry';
+import { runService, shutdownStallTimeoutMs } from '@milena/telemetry';
 import { awaitReady } from './await-ready';
 import { banner } from './banner';
 import { commandLine } from './command-line';
@@ -27,11 +27,6 @@ import type { WaitLimits } from './until';
 import { devRemoteDirectory } from './dev-tiered-storage';
 
 const READY_WITHIN_MS = 60_000;
-/**
- * Total shutdown timeout: enough for the demo, stateless services, brokers and controllers to use their own timeouts in
- * turn.
- */
-const STOP_WITHIN_MS = 27_000;
 
 /** `milena dev`: runs a development cluster until it receives a stop signal. */
 export function runDev(given: DevOptions, seed: Seed, shell: NodeJS.ProcessEnv): void {
@@ -85,24 +80,24 @@ export function runDev(given: DevOptions, seed: Seed, shell: NodeJS.ProcessEnv):
     );
   }
 
-  async function stop(): Promise<void> {
+  async function stop(onProgress: () => void): Promise<void> {
     aborted.abort();
     await demo?.stop();
-    await cluster?.stop();
+    await cluster?.stop(onProgress);
   }
 
   const service = {
     stop,
     start: () =>
       start().catch(async (error: unknown) => {
-        if (!aborted.signal.aborted) await stop();
+        if (!aborted.signal.aborted) await stop(() => undefined);
         throw error;
       }),
   };
   runService(() => service, {
     name: 'milena',
     logger: silentLogger,
-    stopWithinMs: STOP_WITHIN_MS,
+    stallTimeoutMs: shutdownStallTimeoutMs({ isBroker: true, level: 2 }),
     hangup: 'stops',
   });
 }

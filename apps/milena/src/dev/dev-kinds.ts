@@ -14,8 +14,6 @@ interface DevSettings {
   readonly grpc: string;
   /** Names of the listeners for clients, to which `--listen` applies. */
   readonly clients: readonly string[];
-  /** Time after which the service is killed if it has not stopped. Every service exits on its own within 10 s. */
-  readonly stopWithinMs: number;
 }
 
 /** The settings shared by all services of one kind. */
@@ -38,7 +36,6 @@ const SETTINGS: Readonly<Record<ProcessRole, DevSettings>> = {
     monitorPort: 9405,
     grpc: 'CONTROLLER',
     clients: [],
-    stopWithinMs: 5_000,
   },
   broker: {
     group: 'brokers',
@@ -46,7 +43,6 @@ const SETTINGS: Readonly<Record<ProcessRole, DevSettings>> = {
     monitorPort: 9404,
     grpc: 'INTERNAL',
     clients: ['PLAINTEXT'],
-    stopWithinMs: 11_000,
   },
   gateway: {
     group: 'gateways',
@@ -54,7 +50,6 @@ const SETTINGS: Readonly<Record<ProcessRole, DevSettings>> = {
     monitorPort: 9406,
     grpc: 'GRPC',
     clients: ['GRPC', 'HTTP'],
-    stopWithinMs: 5_000,
   },
   zookeeper: {
     group: 'shims',
@@ -62,7 +57,6 @@ const SETTINGS: Readonly<Record<ProcessRole, DevSettings>> = {
     monitorPort: 9407,
     grpc: 'GRPC',
     clients: ['ZOOKEEPER'],
-    stopWithinMs: 5_000,
   },
   registry: {
     group: 'registries',
@@ -70,7 +64,6 @@ const SETTINGS: Readonly<Record<ProcessRole, DevSettings>> = {
     monitorPort: 9408,
     grpc: 'GRPC',
     clients: ['HTTP'],
-    stopWithinMs: 5_000,
   },
 };
 

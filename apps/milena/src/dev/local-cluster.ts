@@ -42,11 +42,12 @@ export function startLocalCluster(nodes: readonly DevNode[], environment: NodeJS
     await service.start();
   }
 
-  async function stop(): Promise<void> {
+  async function stop(onProgress: () => void): Promise<void> {
     isStopping = true;
     for (const roles of STOP_ORDER) {
       const together = running.filter(({ role }) => roles.includes(role));
-      await Promise.all(together.map(({ service }) => service.stop()));
+      onProgress();
+      await Promise.all(together.map(({ service }) => service.stop(onProgress)));
     }
   }
 

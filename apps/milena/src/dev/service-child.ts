@@ -1,5 +1,4 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { join } from 'node:path';
 
 /** Directory of the bundles: this file is bundled into <bundles>/milena/program.js. */
@@ -25,14 +24,4 @@ export function spawnService([program = '', ...args]: readonly string[], env: No
     detached: true,
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
-}
-
-/** Sends SIGTERM to a process and resolves when it has exited. Sends SIGKILL after `withinMs`. */
-export async function stopService(handle: ChildProcess, withinMs: number): Promise<void> {
-  if (handle.exitCode !== null || handle.signalCode !== null || handle.pid === undefined) return;
-  const ended = once(handle, 'exit');
-  const timer = setTimeout(() => handle.kill('SIGKILL'), withinMs);
-  handle.kill('SIGTERM');
-  await ended;
-  clearTimeout(timer);
 }

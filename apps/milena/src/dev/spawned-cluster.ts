@@ -1,12 +1,13 @@
 import type { ChildProcess } from 'node:child_process';
 import { CommandFailure } from '@milena/cli-runtime';
 import { parseEndpoint, SERVICES } from '@milena/model';
+import { shutdownStallTimeoutMs, stopChild } from '@milena/telemetry';
 import { restartCommand } from './command-line';
 import type { DevCluster, DevProcess } from './dev-cluster';
 import { devKind, STOP_ORDER } from './dev-kinds';
 import type { DevNode } from './dev-node';
 import { createHealthProbe } from './readiness-probe';
-import { serviceArgv, spawnService, stopService } from './service-child';
+import { serviceArgv, spawnService } from './service-child';
 
 const HOUR_MS = 3_600_000;
 
@@ -43,14 +44,14 @@ export function startSpawnedCluster(nodes: readonly DevNode[], environment: Node
     return child;
   });
 
-  async function stop(): Promise<void> {
+  async function stop(onProgress: () => void): Promise<void> {
     stopping = true;
     clearInterval(staying);
     for (const roles of STOP_ORDER) {
       const together = children.filter((child) => roles.includes(child.process.role));
-      await Promise.all(
-        together.map(({ handle, process: { role } }) => stopService(handle, devKind(role).stopWithinMs)),
-      );
+      const stallTimeoutMs = shutdownStallTimeoutMs({ isBroker: roles.includes('broker'), level: 1 });
+      onProgress();
+      await Promise.all(together.map(({ handle }) => stopChild(handle, { stallTimeoutMs, onProgress })));
     }
   }
 

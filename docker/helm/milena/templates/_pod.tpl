@@ -121,6 +121,7 @@ startupProbe:
   periodSeconds: 2
   timeoutSeconds: 5
   failureThreshold: 1800
+  terminationGracePeriodSeconds: 30
 readinessProbe:
   httpGet: { path: {{ ternary "/readyz?isr=true" "/healthz" $isStateful | quote }}, port: monitor, scheme: {{ $scheme }} }
   {{- if $isStateful }}
@@ -133,6 +134,8 @@ livenessProbe:
   periodSeconds: 10
   timeoutSeconds: 5
   failureThreshold: 6
+  {{- /* A process that fails this probe hangs, and would use up the grace period of a broker's pod. */}}
+  terminationGracePeriodSeconds: 30
 {{- end -}}
 
 {{/* The pod template of a server. */}}
@@ -150,6 +153,10 @@ metadata:
     {{- with $values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   {{- include "milena.podDefaults" . | nindent 2 }}
+  {{- if eq .service "broker" }}
+  {{- /* A broker syncs every partition before it exits, and gives up by itself after 30 seconds without progress. */}}
+  terminationGracePeriodSeconds: 900
+  {{- end }}
   {{- with $values.serviceAccountName }}
   serviceAccountName: {{ quote . }}
   {{- end }}

@@ -3,6 +3,8 @@ export { createTracing } from './tracing';
 export { createServiceTelemetry, type ServiceTelemetry } from './service-telemetry';
 export { createSupervisorTelemetry, type SupervisedNodes, type SupervisorTelemetry } from './supervisor-telemetry';
 export { runService, type Service } from './run-service';
+export { shutdownStallTimeoutMs } from './shutdown-stall-timeout';
+export { stopChild } from './stop-child';
 export { createPublicHealthHandler, type MonitorHandler } from './monitor-handler';
 export { createMonitorServer } from './monitor-server';
 export { limitPipelining } from './pipelining-limit';

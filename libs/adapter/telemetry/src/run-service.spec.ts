@@ -2,6 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
+import { stopChild } from './stop-child';
 
 const root = join(__dirname, '..', '..', '..', '..');
 
@@ -10,7 +11,7 @@ function program(service: string, options: string): string {
     import { silentLogger } from '@milena/platform';
     import { runService } from './run-service';
     const alive = setInterval(() => {}, 1000);
-    runService((onFatal) => (${service}), { name: 'test', logger: silentLogger, stopWithinMs: 300, ${options} });
+    runService((onFatal) => (${service}), { name: 'test', logger: silentLogger, stallTimeoutMs: 300, ${options} });
     process.stdout.write('up');`;
   const built = buildSync({
     stdin: { contents, resolveDir: __dirname, loader: 'ts' },
@@ -72,7 +73,7 @@ describe('runService', () => {
     })`;
     const { child, ended } = await started(
       `{ start: async () => {}, stop: ${stop} }`,
-      `stopWithinMs: 30000, ${options}`,
+      `stallTimeoutMs: 30000, ${options}`,
     );
     child.kill('SIGTERM');
     expect((await ended)[0]).toBe(code);
@@ -84,10 +85,30 @@ describe('runService', () => {
     expect(await ended).toEqual([0, '']);
   });
 
-  it('exits with code 1 when stopping takes too long', async () => {
-    const { child, ended } = await started('{ start: async () => {}, stop: () => new Promise(() => {}) }');
+  /** A service whose shutdown reports progress every 50 ms, `steps` times, and then runs `last`. */
+  const inSteps = (steps: number, last = '') => `{ start: async () => {}, async stop(onProgress) {
+    for (let step = 0; step < ${steps}; step += 1) await new Promise((resolve) => setTimeout(resolve, 50)).then(onProgress);
+    ${last}
+  } }`;
+
+  it.each([0, 3])('exits with code 1 when the shutdown is stuck after %i steps', async (steps) => {
+    const { child, ended } = await started(inSteps(steps, 'await new Promise(() => {});'));
     child.kill('SIGINT');
-    expect(await ended).toEqual([1, 'test: did not stop within 300 ms\n']);
+    expect(await ended).toEqual([1, 'test: the shutdown made no progress for 300 ms\n']);
+  });
+
+  it('finishes a shutdown that makes progress for longer than its own timeout and that of its parent', async () => {
+    const { child, ended } = await started(inSteps(80), 'stallTimeoutMs: 2000');
+    const onProgress = jest.fn();
+    await stopChild(child, { stallTimeoutMs: 3_000, onProgress });
+    expect(await ended).toEqual([0, '']);
+    expect(onProgress).toHaveBeenCalled();
+  }, 30_000);
+
+  it('is killed by its parent when its event loop blocks during the shutdown', async () => {
+    const { child } = await started(inSteps(0, 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);'));
+    await stopChild(child, { stallTimeoutMs: 300, onProgress() {} });
+    expect(child.signalCode).toBe('SIGKILL');
   });
 
   it('prints in one line why the service failed to start', async () => {

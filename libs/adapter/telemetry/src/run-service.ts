@@ -1,11 +1,15 @@
 import type { Logger } from '@milena/platform';
+import { SHUTDOWN_PROGRESS } from './stop-child';
 
 /** A service that a process runs until it is signalled to stop. */
 export interface Service {
   /** Resolves once the service is serving, which may depend on its peers. Rejects if the service cannot run. */
   start(): Promise<void>;
-  /** Shuts the service down cleanly. May be called while `start` is still pending. */
-  stop(): Promise<void>;
+  /**
+   * Shuts the service down cleanly. May be called while `start` is still pending. A shutdown whose duration depends on the
+   * stored data calls `onProgress` after each step, of which there must be a finite number.
+   */
+  stop(onProgress: () => void): Promise<void>;
   /** Whether the service is ready. Called for every readiness probe, at any time. */
   isReady(): boolean;
   /** Returns a human-readable line about what the service is waiting for while it is not ready. */
@@ -23,8 +27,8 @@ export interface RunServiceOptions {
   /** Prefix of the line on stderr that explains why the process exits. */
   readonly name: string;
   readonly logger: Logger;
-  /** If `stop` takes longer than this, the process exits with code 1. */
-  readonly stopWithinMs: number;
+  /** If `stop` reports no progress for this long, the process exits with code 1. */
+  readonly stallTimeoutMs: number;
   /**
    * What SIGHUP does. `stops` is for a command that belongs to a terminal, and `handled` for a service with a listener
    * of its own. Default: `ignored`, which is logged.
@@ -37,6 +41,8 @@ export interface RunServiceOptions {
 const SIGNALS = ['SIGTERM', 'SIGINT'] as const;
 /** Signals within this time count as one, because a terminal's Ctrl-C also reaches the process through its parents. */
 const SAME_SIGNAL_MS = 500;
+/** Minimum time between two reports of progress to the parent process. */
+const PROGRESS_INTERVAL_MS = 100;
 
 /**
  * Runs a service for the lifetime of the process. SIGTERM, SIGINT, or the exit of a parent with an IPC channel
@@ -46,7 +52,7 @@ const SAME_SIGNAL_MS = 500;
  */
 export function runService(
   create: (onFatal: (error: unknown) => void) => Pick<Service, 'start' | 'stop'>,
-  { name, logger, stopWithinMs, hangup = 'ignored', ignoresSecondSignal = false }: RunServiceOptions,
+  { name, logger, stallTimeoutMs, hangup = 'ignored', ignoresSecondSignal = false }: RunServiceOptions,
 ): void {
   let stoppingSince: number | undefined;
 
@@ -72,8 +78,15 @@ export function runService(
     }
     stoppingSince = now;
     logger.info('stopping', { cause });
-    const deadline = setTimeout(() => end(1, `did not stop within ${stopWithinMs} ms`), stopWithinMs);
-    service.stop().then(
+    const deadline = setTimeout(() => end(1, `the shutdown made no progress for ${stallTimeoutMs} ms`), stallTimeoutMs);
+    let reportedAt = now;
+    const onProgress = (): void => {
+      deadline.refresh();
+      if (performance.now() - reportedAt < PROGRESS_INTERVAL_MS) return;
+      reportedAt = performance.now();
+      process.send?.(SHUTDOWN_PROGRESS, () => undefined);
+    };
+    service.stop(onProgress).then(
       () => {
         clearTimeout(deadline);
         logger.info('stopped', { ms: Math.round(performance.now() - now) });

@@ -28,6 +28,7 @@ export {
   type BrokerHeartbeatRequest,
   type BrokerHeartbeatResponse,
 } from './cluster/broker-heartbeat';
+export { handoverCount } from './cluster/handover-count';
 export { registerLiveBroker } from './cluster/register-live-broker';
 export { minInsyncReplicasOf, partitionRules } from './partitions/partition-rules';
 export type { ReplicaLogEnd } from './partitions/most-complete-log';

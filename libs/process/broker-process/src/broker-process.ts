@@ -141,23 +141,25 @@ export class BrokerProcess {
   }
 
   /**
-   * Performs a time-limited controlled shutdown, then closes listeners and logs. May be called while `start` is in
-   * progress.
+   * Performs a controlled shutdown, then closes listeners and logs, and calls `onProgress` after each step. May be called
+   * while `start` is in progress.
    */
-  async stop(): Promise<void> {
+  async stop(onProgress = (): void => undefined): Promise<void> {
     this.#isStopping = true;
     this.#inSync.stop();
     const logs = await this.#opening?.catch(() => undefined);
+    onProgress();
     const servers = this.#servers;
     if (servers === undefined) {
       await this.#metadata.stop();
-      if (logs !== undefined) await closeLogs(logs);
+      if (logs !== undefined) await closeLogs(logs, onProgress);
       return;
     }
     for (const service of [OVERALL_HEALTH, PRODUCERS]) servers.health.setServing(service, false);
-    if (this.#config.server.boolean('controlled.shutdown.enable')) await servers.broker.beginControlledShutdown();
+    await servers.broker.beginControlledShutdown(onProgress);
     await Promise.all(servers.listeners.map((listener) => listener.stop(DRAIN_MS)));
-    await servers.broker.stop();
+    onProgress();
+    await servers.broker.stop(onProgress);
     await this.#metadata.stop();
     for (const channel of servers.channels) channel.close();
     await servers.grpc.stop();

@@ -36,15 +36,15 @@ export async function openLogs(platform: Platform, config: NodeConfig): Promise<
     checkUniqueDirectoryIds(logDirectories);
     if (logDirectories.length === 0) throw new Error(`all log directories are offline: ${dataDirs.join()}`);
   } catch (error) {
-    await closeLogs({ logDirectories });
+    await closeLogs({ logDirectories }, () => undefined);
     throw error;
   }
   return { logDirectories, unopenedDirectories };
 }
 
 /** Closes log directories that the broker never used, so that the next start finds them in the same state. */
-export async function closeLogs({ logDirectories }: Pick<OpenedLogs, 'logDirectories'>): Promise<void> {
-  for (const { logs } of logDirectories) await logs.close(logs.cleanShutdownEpoch);
+export async function closeLogs({ logDirectories }: Pick<OpenedLogs, 'logDirectories'>, onProgress: () => void): Promise<void> {
+  for (const { logs } of logDirectories) await logs.close(logs.cleanShutdownEpoch, onProgress);
 }
 
 async function formatAndOpenDirectory(

@@ -26,3 +26,4 @@ export {
 } from './api-listeners/identify-callers';
 export { whyNoQuorum } from './api-listeners/why-no-quorum';
 export { createServicePlatform } from './service-platform';
+export { shutdownStallTimeoutMs, stopChild } from '@milena/telemetry';

@@ -82,9 +82,9 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
       }
       await service.start();
     },
-    async stop() {
+    async stop(onProgress) {
       isStopping = true;
-      await service.stop();
+      await service.stop(onProgress);
       await endpoint.close();
       security.auditLog.close();
       await telemetry.stop();

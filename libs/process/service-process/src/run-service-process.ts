@@ -8,6 +8,7 @@ import {
   createServiceTelemetry,
   logLevel,
   runService,
+  shutdownStallTimeoutMs,
   whyNotInSync,
   whyNotReady,
   type Service,
@@ -18,9 +19,6 @@ import { createMonitoredService, type ServiceParts } from './monitored-service';
 import { nodeNameInTraces } from './node-name-in-traces';
 import { releaseIdleMemory } from './release-idle-memory';
 import { serviceHelp } from './service-help';
-
-/** Shutdown timeout: one second less than the documented ten seconds. */
-const STOP_WITHIN_MS = 9_000;
 
 /** Creates a service. Throws if the service cannot run with this configuration on this machine. */
 export type CreateService = (parts: ServiceParts) => Service;
@@ -109,7 +107,8 @@ function runIdentified(options: ConfiguredService, serveSupervisor: ServeSupervi
     });
   };
   const ignoresSecondSignal = serveSupervisor !== undefined;
-  runService(createService, { name: service, logger, stopWithinMs: STOP_WITHIN_MS, ignoresSecondSignal });
+  const stallTimeoutMs = shutdownStallTimeoutMs({ isBroker: config.roles.broker, level: 0 });
+  runService(createService, { name: service, logger, stallTimeoutMs, ignoresSecondSignal });
 }
 
 /** Options of `runServiceProcess`, for a process that runs one role and is configured by its command line. */

@@ -3,6 +3,7 @@ import { MILENA_VERSION } from '@milena/model';
 import {
   createSupervisorTelemetry,
   runService,
+  shutdownStallTimeoutMs,
   type SupervisedNodes,
   type SupervisorTelemetry,
 } from '@milena/telemetry';
@@ -12,9 +13,6 @@ import type { ConfiguredService } from './run-service-process';
 import { meterSecurity } from './security/meter-security';
 import { NodeSecurity } from './security/node-security';
 
-/** Shutdown timeout: longer than that of the children, and within the documented ten seconds. */
-const STOP_WITHIN_MS = 9_800;
-
 /** The components from which a supervisor is created. */
 export interface SupervisorParts extends Omit<SupervisorTelemetry, 'monitor'> {
   readonly config: NodeConfig;
@@ -23,7 +21,7 @@ export interface SupervisorParts extends Omit<SupervisorTelemetry, 'monitor'> {
 /** Runs nodes as child processes. `start` and `stop` are those of a `Service`. */
 export interface SupervisorService extends SupervisedNodes {
   start(): Promise<void>;
-  stop(): Promise<void>;
+  stop(onProgress: () => void): Promise<void>;
   /** Called for each SIGHUP. */
   handleHangup(): void;
 }
@@ -50,13 +48,14 @@ export function runSupervisor(
     process.on('SIGHUP', () => supervisor.handleHangup());
     return {
       start: () => endpoint.open().then(() => supervisor.start()),
-      async stop() {
-        await supervisor.stop();
+      async stop(onProgress: () => void) {
+        await supervisor.stop(onProgress);
         await endpoint.close();
         security.auditLog.close();
       },
     };
   }
 
-  runService(createMonitored, { name, logger, stopWithinMs: STOP_WITHIN_MS, hangup: 'handled' });
+  const stallTimeoutMs = shutdownStallTimeoutMs({ isBroker: true, level: 2 });
+  runService(createMonitored, { name, logger, stallTimeoutMs, hangup: 'handled' });
 }

@@ -22,7 +22,7 @@ export interface BrokerLimits {
   readonly pendingProduceMax: number;
   /** Maximum number of delayed (long-polling) fetches. Further fetches return at once with the available data. */
   readonly parkedFetchMax: number;
-  /** Maximum duration of a controlled shutdown, whether or not a controller responds. */
+  /** Time after which a controlled shutdown ends if no partition was handed over, whether or not a controller responds. */
   readonly controlledShutdownTimeoutMs: number;
   /** Maximum size of a chunk of a remote segment, the unit of checksums and downloads, unless one batch is larger. */
   readonly remoteChunkBytes: number;

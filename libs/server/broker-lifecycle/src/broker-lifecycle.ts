@@ -1,10 +1,12 @@
 import { brokerHeartbeatRpc } from '@milena/cluster-protocol';
-import type { BrokerHeartbeatResponse } from '@milena/controller';
+import { handoverCount, type BrokerHeartbeatResponse } from '@milena/controller';
 import type { ActiveControllerChannel } from '@milena/controller-client';
+import type { MetadataImage } from '@milena/metadata';
 import { isSameList, NO_OFFSET, unreachable, type Result, type Uuid } from '@milena/model';
 import { BackgroundTask, type Logger, type Meter, type Tracer } from '@milena/platform';
 import { BrokerStartFailure } from './broker-start-failure';
 import { callController } from './call-controller';
+import { ControlledShutdown } from './controlled-shutdown';
 import { FastFencingConsent, type FastFencingConsentOptions } from './fast-fencing-consent';
 import { LifecycleTrace } from './lifecycle-trace';
 import type { Registrar } from './registrar';
@@ -27,6 +29,7 @@ export interface BrokerLifecycleOptions extends FastFencingConsentOptions {
   readonly tracer: Tracer;
   readonly meter: Meter;
   readonly controlledShutdownTimeoutMs: number;
+  readonly image: () => MetadataImage;
   /** Whether the applied metadata contains this broker's registration with the given broker epoch. */
   readonly knowsRegistration: (brokerEpoch: number) => boolean;
   /** The `min.insync.replicas` that this broker applies to topics that do not set it. */
@@ -54,7 +57,7 @@ export class BrokerLifecycle {
   #failedDirectories: readonly Uuid[] = [];
   #hasNoDirectory = false;
   #cordonedDirectories: readonly Uuid[] = [];
-  #controlledShutdown: { readonly promise: Promise<void>; readonly end: () => void } | undefined;
+  #controlledShutdown: ControlledShutdown | undefined;
   readonly #trace: LifecycleTrace;
   readonly #consent: FastFencingConsent;
 
@@ -131,26 +134,29 @@ export class BrokerLifecycle {
     if (this.#state === 'registered') this.#heartbeatNow();
   }
 
-  /** Requests that the controller move this broker's leaderships away. Resolves when that is done or times out. */
-  beginControlledShutdown(): Promise<void> {
-    if (this.#controlledShutdown !== undefined) return this.#controlledShutdown.promise;
+  /**
+   * Requests that the controller move this broker's leaderships away, and calls `onProgress` whenever some have moved.
+   * Resolves when that is done, has stalled, or cannot happen.
+   */
+  beginControlledShutdown(onProgress: () => void): Promise<void> {
+    if (this.#controlledShutdown !== undefined) return this.#controlledShutdown.ended;
     if (this.#state !== 'registered') return Promise.resolve();
-    let resolve = (): void => undefined;
-    const promise = new Promise<void>((done) => (resolve = done));
-    const timeout = this.options.timers.after(this.options.controlledShutdownTimeoutMs, () => {
-      this.options.logger.warn('controlled shutdown timed out, stopping anyway');
-      this.#trace.end('controlled shutdown timed out');
-      resolve();
-    });
-    const end = (): void => {
-      timeout.cancel();
-      resolve();
-    };
+    const { timers, logger, image, nodeId, controlledShutdownTimeoutMs: stallTimeoutMs } = this.options;
     this.#state = 'leaving';
     this.#trace.shuttingDown(this.#brokerEpoch);
-    this.#controlledShutdown = { promise, end };
+    this.#controlledShutdown = new ControlledShutdown({
+      timers,
+      stallTimeoutMs,
+      remaining: () => handoverCount(image(), nodeId, 'isr'),
+      onProgress,
+      onGivenUp: (reason) => {
+        logger.warn('failed to complete the controlled shutdown; stopping anyway', { reason });
+        this.#trace.end(reason);
+      },
+    });
     this.#heartbeatNow();
-    return promise;
+    if (!this.hasLiveSession) this.#controlledShutdown.giveUp('no active controller');
+    return this.#controlledShutdown.ended;
   }
 
   /** Stops sending heartbeats. Resolves when the registrar is closed. */
@@ -233,7 +239,10 @@ export class BrokerLifecycle {
           this.#trace.end(outcome.ok ? undefined : outcome.error.code);
           this.#heartbeat.stop();
           this.#controlledShutdown?.end();
-        } else this.#scheduleHeartbeat(QUICK_HEARTBEAT_MS);
+        } else {
+          this.#controlledShutdown?.heartbeatEnded({ hasFailed: !outcome.ok });
+          this.#scheduleHeartbeat(QUICK_HEARTBEAT_MS);
+        }
         return;
       case 'idle':
       case 'registering':

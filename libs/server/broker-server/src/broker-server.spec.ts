@@ -161,6 +161,25 @@ describe('without any controller', () => {
 });
 
 describe('controlled shutdown', () => {
+  test.each([
+    ['does not wait for a controller if no other broker can take a partition', [1], 0, false],
+    ['does not wait for a controller that has been gone for a session timeout', [1, 2], 10_000, false],
+    ['waits for the next controller if it can hand over a partition', [1, 2], 0, true],
+  ])('%s', async (_name, replicas, outageMs, waits) => {
+    const fixture = new BrokerFixture();
+    await fixture.start(1, 2);
+    fixture.createTopic(replicas);
+    await fixture.time.advance(100);
+    fixture.controller.isDown = true;
+    await fixture.time.advance(outageMs);
+    let hasEnded = false;
+    const shutdown = fixture.broker(1).server.beginControlledShutdown();
+    void shutdown.then(() => (hasEnded = true));
+    await fixture.time.advance(3_000);
+    expect(hasEnded).toBe(!waits);
+    await fixture.time.resolve(shutdown);
+  });
+
   test('moves leaderships away first, and the next start sees a clean shutdown', async () => {
     const fixture = new BrokerFixture();
     await fixture.start(1, 2);

@@ -269,12 +269,12 @@ export class BrokerServer {
   }
 
   /**
-   * Moves leaderships to other brokers. Resolves when the controller approves the shutdown or the timeout expires, and
+   * Moves leaderships to other brokers. Resolves when the controller approves the shutdown or the broker gives up, and
    * at once if `controlled.shutdown.enable` is false.
    */
-  beginControlledShutdown(): Promise<void> {
+  beginControlledShutdown(onProgress = (): void => undefined): Promise<void> {
     if (!this.options.config.server.boolean('controlled.shutdown.enable')) return Promise.resolve();
-    return this.#lifecycle.beginControlledShutdown();
+    return this.#lifecycle.beginControlledShutdown(onProgress);
   }
 
   /** Compacts the logs that are due now; resolves when the log cleaner is idle. */
@@ -287,8 +287,8 @@ export class BrokerServer {
     this.#replicas.checkFreeSpace();
   }
 
-  /** Stops all work and closes the logs cleanly. */
-  async stop(): Promise<void> {
+  /** Stops all work and closes the logs cleanly. Calls `onProgress` after each step. */
+  async stop(onProgress = (): void => undefined): Promise<void> {
     this.#started?.reject(new Error('The broker was stopped before it became ready.'));
     this.#started = undefined;
     const { brokerEpoch } = this.#lifecycle;
@@ -299,18 +299,20 @@ export class BrokerServer {
     const closing = this.#modules.toReversed().flatMap((module) => (module.closesAfterReplicas ? [] : module.close()));
     this.#follower.close();
     await Promise.all([isGone, ...closing]);
+    onProgress();
     this.remoteReader?.close();
     await this.#replicas.stop();
+    onProgress();
     for (const module of this.#modules) if (module.closesAfterReplicas) await module.close();
     // A broker that never registered has not written to its logs, so its previous clean shutdown still counts.
-    await this.#closeDirectories(brokerEpoch < 0 ? this.#cleanShutdownEpoch : brokerEpoch);
+    await this.#closeDirectories(brokerEpoch < 0 ? this.#cleanShutdownEpoch : brokerEpoch, onProgress);
     this.options.platform.logger.info('broker stopped');
   }
 
   /** Closes all log directories. Throws a close error only for a directory that had not already failed. */
-  async #closeDirectories(brokerEpoch: number | undefined): Promise<void> {
+  async #closeDirectories(brokerEpoch: number | undefined, onProgress: () => void): Promise<void> {
     const { all } = this.#replicas.directories;
-    const outcomes = await Promise.allSettled(all.map(({ logs }) => logs.close(brokerEpoch)));
+    const outcomes = await Promise.allSettled(all.map(({ logs }) => logs.close(brokerEpoch, onProgress)));
     for (const [index, outcome] of outcomes.entries()) {
       if (outcome.status === 'rejected' && all[index]?.failure === undefined) throw outcome.reason;
     }
@@ -491,6 +493,7 @@ export class BrokerServer {
       heartbeatIntervalMs: server.number('broker.heartbeat.interval.ms'),
       sessionTimeoutMs: server.number('broker.session.timeout.ms'),
       controlledShutdownTimeoutMs: limits.controlledShutdownTimeoutMs,
+      image: this.#image,
       metadataOffset: () => {
         const { offset } = this.#follower.image.provenance;
         return metadataLog.quorumLink?.toController(offset) ?? offset;

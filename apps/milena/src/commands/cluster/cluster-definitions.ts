@@ -109,7 +109,7 @@ function addRollingRestart(cluster: MilenaCommand): void {
         .argParser((text, before: readonly number[]) => [...before, nodeId(text)])
         .default([], 'none'),
     )
-    .addOption(timeoutOption('Limit for the command and for each wait', 600_000))
+    .addOption(timeoutOption('Limit for the command and for each wait', 1_200_000))
     .option('--strict', 'Do not restart a node while its restart check has warnings')
     .option('--dry-run', 'Show the order and the commands, and restart nothing')
     .addOption(new Option('--resume', 'Continue the run that the state file records').conflicts('dryRun'))

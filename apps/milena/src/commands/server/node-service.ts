@@ -57,10 +57,10 @@ export function createNodeService(parts: ServiceParts): Service {
       await base.start();
       await broker?.start();
     },
-    async stop() {
+    async stop(onProgress) {
       isStopping = true;
-      await Promise.all(frontEnds.map((service) => service.stop()));
-      await broker?.stop();
+      await Promise.all(frontEnds.map((service) => service.stop(onProgress)));
+      await broker?.stop(onProgress);
       await base.stop();
     },
   };

@@ -6,6 +6,7 @@ import { brokerChange, type BrokerChange } from '../partitions/broker-change';
 import type { BrokerAfter } from '../partitions/partition-rules';
 import { checkBrokerEpoch } from './check-broker-epoch';
 import { isStoredInZookeeper } from './feature-levels';
+import { handoverCount } from './handover-count';
 
 /** BrokerHeartbeat (KIP-631). */
 export interface BrokerHeartbeatRequest {
@@ -160,7 +161,8 @@ function nextControlState(
     case 'UNFENCED':
       if (request.wantFence) return request.wantShutDown ? 'SHUTDOWN_NOW' : 'FENCED';
       if (!request.wantShutDown) return 'UNFENCED';
-      return leadsAnything(image, broker.id) ? 'CONTROLLED_SHUTDOWN' : 'SHUTDOWN_NOW';
+      // Without a new leader to which they could send clients, the other brokers are not worth waiting for.
+      return handoverCount(image, broker.id, 'leader') > 0 ? 'CONTROLLED_SHUTDOWN' : 'SHUTDOWN_NOW';
     default:
       return mayStop(image, broker, context) ? 'SHUTDOWN_NOW' : 'CONTROLLED_SHUTDOWN';
   }

@@ -516,11 +516,13 @@ export class LogDirectory {
 
   /**
    * Closes all logs, writes the checkpoints and the clean shutdown marker with the broker epoch, and releases the lock.
-   * If a log has failed or the disk is full, the marker is not written, so the next start recovers all logs.
+   * If a log has failed or the disk is full, the marker is not written, so the next start recovers all logs. Calls
+   * `onProgress` after each sync.
    */
-  async close(brokerEpoch?: number): Promise<void> {
+  async close(brokerEpoch?: number, onProgress = (): void => undefined): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.queue.watchSyncs(onProgress);
     this.#checkpointTimer.close();
     this.#checkpointer.close();
     for (const timer of this.#removals.values()) timer.cancel();

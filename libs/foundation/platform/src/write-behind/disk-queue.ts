@@ -23,6 +23,8 @@ export interface DiskQueue {
   /** Ends the startup, during which every change is executed at once, and throws its own error. */
   start(): void;
   listen(listener: DiskQueueListener): void;
+  /** Calls `onSynced` after each later sync of a file or directory that succeeds, in place of an earlier callback. */
+  watchSyncs(onSynced: () => void): void;
   /** Calls `run` once `written` has reached `sequence`, or the queue has failed or closed. Never calls it synchronously. */
   afterWritten(sequence: number, run: () => void): void;
   /**
@@ -89,6 +91,7 @@ export function inlineQueue(disk: Disk): DiskQueue {
     failure: undefined,
     start() {},
     listen() {},
+    watchSyncs() {},
     afterWritten: (_sequence, run) => void Promise.resolve().then(run),
     drained: () => undefined,
     removeInTurn: (remove) => new Promise((resolve) => resolve(remove())),

@@ -1,5 +1,4 @@
 import type { Clock } from '../clock';
-import type { ConcurrencyLimiter } from '../concurrency-limiter';
 import { DiskError, type Disk, type DiskFile } from '../disk';
 import type { ChangeQueue } from './change-queue';
 import type { DiskChange, DiskWriter, FileSlot } from './disk-writer';
@@ -16,10 +15,11 @@ export interface QueuedFileOwner {
   readonly changes: ChangeQueue;
   readonly buffer: WriteBuffer;
   readonly uncached: UncachedReads;
-  readonly syncs: ConcurrencyLimiter;
   readonly isStarted: boolean;
   /** Queues a change, or executes it during the startup. Throws DiskError. */
   submit(change: DiskChange, node: TreeNode): void;
+  /** Runs a sync when it is its turn. */
+  runSync(sync: () => Promise<void>): Promise<void>;
   blocked(path: string): void;
 }
 
@@ -111,11 +111,11 @@ export class QueuedFile implements DiskFile, UncachedFile {
 
   async fdatasync(): Promise<void> {
     this.#check('fdatasync');
-    const { changes, syncs } = this.owner;
+    const { changes } = this.owner;
     const earlierError = this.node.syncError;
     await this.#inFlight(async () => {
       await changes.barrier(({ node, change }) => node === this.node && change.kind !== 'close');
-      await syncs.run(() => this.#sync(earlierError));
+      await this.owner.runSync(() => this.#sync(earlierError));
     });
   }
 

@@ -120,6 +120,16 @@ describe('a write-behind disk', () => {
     expect(outcomes).toMatchObject([{ reason: { code: 'EIO' } }, { reason: { code: 'EIO' } }]);
   });
 
+  it('reports each completed sync of a file or directory', async () => {
+    const { time, disk, queue } = setUp();
+    const onSynced = jest.fn();
+    queue.watchSyncs(onSynced);
+    const syncs = [disk.open('/data/log', { create: true }).fdatasync(), disk.fsyncDirectory(ROOT)];
+    expect(onSynced).not.toHaveBeenCalled();
+    await time.resolve(Promise.all(syncs));
+    expect(onSynced).toHaveBeenCalledTimes(2);
+  });
+
   it('syncs a directory that is renamed meanwhile under its new name', async () => {
     const { time, target, disk } = setUp();
     disk.makeDirectory('/data/a');

@@ -37,11 +37,12 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
   readonly changes: ChangeQueue;
   readonly buffer: WriteBuffer;
   readonly uncached = new UncachedReads();
-  readonly syncs = new ConcurrencyLimiter(() => SYNCS_PER_DISK_MAX);
   readonly bytesMax: number;
   isStarted = false;
   blockingReads = 0;
   readonly #tree: FileTree;
+  readonly #syncs = new ConcurrencyLimiter(() => SYNCS_PER_DISK_MAX);
+  #onSynced = (): void => undefined;
   readonly #removals = new ConcurrencyLimiter(() => 1);
   /** The last result of `DiskWriter.space`, and the bytes that were written before it. */
   #measured: { readonly space: DiskSpace | DiskError; readonly writtenBytes: number } | undefined;
@@ -92,6 +93,10 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
     if (failure !== undefined) void Promise.resolve().then(() => listener.onFailed(failure));
   }
 
+  watchSyncs(onSynced: () => void): void {
+    this.#onSynced = onSynced;
+  }
+
   afterWritten(sequence: number, run: () => void): void {
     this.changes.afterWritten(sequence, run);
   }
@@ -133,6 +138,10 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
     else applyChange(this.target, change);
     const onlyReads = change.kind === 'close' || (change.kind === 'open' && change.options.create !== true);
     if (!onlyReads) this.uncached.changed();
+  }
+
+  runSync(sync: () => Promise<void>): Promise<void> {
+    return this.#syncs.run(sync).then(this.#onSynced);
   }
 
   blocked(path: string): void {
@@ -249,7 +258,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
   }
 
   async fsyncDirectory(dir: string): Promise<void> {
-    if (!this.#tree.contains(dir)) return this.syncs.run(() => this.target.fsyncDirectory(dir));
+    if (!this.#tree.contains(dir)) return this.runSync(() => this.target.fsyncDirectory(dir));
     const node = this.#existing(dir, 'fsyncDirectory');
     // The directory is synced by its path, so a rename in the meantime makes the sync miss it.
     for (let path = ''; path !== node.path && !node.isRemoved;) {
@@ -258,8 +267,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
       await this.changes.barrier((queued) =>
         node === this.#tree.root ? isInRoot(queued) : queued.lanes.includes(lane),
       );
-      await this.syncs
-        .run(() => this.target.fsyncDirectory(path))
+      await this.runSync(() => this.target.fsyncDirectory(path))
         .catch((error: unknown) => {
           const isMoved =
             error instanceof DiskError && error.code === 'ENOENT' && (path !== node.path || node.isRemoved);

@@ -1,5 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import type { Platform } from '@milena/platform';
+import { shutdownStallTimeoutMs, stopChild } from '@milena/service-process';
 import { BrokerRequests } from './broker-requests';
 import { LineSplitter } from './line-splitter';
 import type { BrokerExit } from './restart-policy';
@@ -65,12 +66,18 @@ export class BrokerChild {
     this.#process.kill(signal);
   }
 
+  /** Shuts the broker down, and resolves like `exited`. Kills the process if its shutdown is stuck. */
+  async stop(onProgress: () => void): Promise<DescribedExit> {
+    await stopChild(this.#process, { stallTimeoutMs: shutdownStallTimeoutMs({ isBroker: true, level: 1 }), onProgress });
+    return this.exited;
+  }
+
   #handle(message: BrokerMessage): void {
     const { clock, timers } = this.options.platform;
     if (message.type === 'response') this.#requests?.handleResponse(message.id, message.response);
     else if (message.type === 'serving') this.#servingSinceMs = clock.monotonicMs();
     // A request that cannot be sent ends when the process has exited.
-    else this.#requests = new BrokerRequests(timers, (request) => this.#process.send(request, () => undefined));
+    else if (message.type === 'loaded') this.#requests = new BrokerRequests(timers, (request) => this.#process.send(request, () => undefined));
   }
 
   #log(lines: readonly string[]): void {

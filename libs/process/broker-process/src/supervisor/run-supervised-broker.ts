@@ -39,7 +39,7 @@ export function runSupervisedBroker(options: ConfiguredService): void {
         await node.start();
         send({ type: 'serving' });
       },
-      stop: () => node.stop(),
+      stop: (onProgress) => node.stop(onProgress),
     };
   }
 

@@ -3,9 +3,6 @@ import { BrokerChild, type BrokerChildOptions, type DescribedExit } from './brok
 import { RestartPolicy, type RestartSettings } from './restart-policy';
 import type { BrokerRequest, BrokerResponses, BrokerStatus } from './supervisor-messages';
 
-/** A broker gives up its shutdown after nine seconds, and the supervisor must have exited after ten. */
-const KILL_AFTER_MS = 9_400;
-
 export interface SupervisedBrokerOptions extends BrokerChildOptions {
   readonly nodeId: number;
   readonly restart: RestartSettings;
@@ -68,18 +65,13 @@ export class SupervisedBroker {
   }
 
   /** Stops the broker for good. Resolves to its exit if the shutdown was not clean. */
-  async stop(): Promise<DescribedExit | undefined> {
+  async stop(onProgress = (): void => undefined): Promise<DescribedExit | undefined> {
     const state = this.#state;
     this.#state = { kind: 'stopped' };
     if (state.kind === 'backoff') state.timer.cancel();
     if (state.kind !== 'running') return undefined;
     const { child } = state;
-    const deadline = this.options.platform.timers.after(KILL_AFTER_MS, () => child.signal('SIGKILL'));
-    child.signal('SIGTERM');
-    // A stopped process handles SIGTERM only once it continues.
-    child.signal('SIGCONT');
-    const exit = await child.exited;
-    deadline.cancel();
+    const exit = await child.stop(onProgress);
     // A process that was still loading the program has opened no log.
     return exit.exitCode === 0 || child.requests === undefined ? undefined : exit;
   }

@@ -28,8 +28,9 @@ export interface SupervisorMessage {
 
 /**
  * A message of a broker on its IPC channel. After `loaded` it handles requests and signals, and after `serving` its
- * start is complete. The response to a request that has failed is undefined.
+ * start is complete. `runService` sends `stopping` while a shutdown makes progress.
+ * The response to a request that has failed is undefined.
  */
 export type BrokerMessage =
-  | { readonly type: 'loaded' | 'serving' }
+  | { readonly type: 'loaded' | 'serving' | 'stopping' }
   | { readonly type: 'response'; readonly id: number; readonly response: unknown };

@@ -29,7 +29,7 @@ test('a start fails when the broker is stopped before a controller responds', as
 
 test.each([
   ['succeeds', false, 'broker shutdown'],
-  ['times out', true, 'broker shutdown [controlled shutdown timed out]'],
+  ['finds no controller', true, 'broker shutdown [no active controller]'],
 ])('a controlled shutdown that %s is one trace', async (_name, isDown, root) => {
   const { fixture, traces } = setUp();
   await fixture.start(1);

@@ -126,6 +126,7 @@ export class ReplicaServer {
       heartbeatIntervalMs: server.number('broker.heartbeat.interval.ms'),
       sessionTimeoutMs,
       controlledShutdownTimeoutMs: limits.controlledShutdownTimeoutMs,
+      image: () => this.image(),
       metadataOffset: () => this.image().provenance.offset,
       hasUnreplicatedWrites: () => this.#replicas.unreplicatedWrites.prune(),
       onWithdrawn: () => this.#replicas.unreplicatedWrites.acknowledge(),
@@ -146,7 +147,7 @@ export class ReplicaServer {
   }
 
   beginControlledShutdown(): Promise<void> {
-    return this.#lifecycle.beginControlledShutdown();
+    return this.#lifecycle.beginControlledShutdown(() => undefined);
   }
 
   /** Stops all work and closes the logs cleanly. */
