@@ -63,15 +63,17 @@ async function claimOnLinux(dir: string): Promise<DiskLock | undefined> {
 /** The lock that flock(1) takes on an inherited descriptor belongs to the open file, and so outlives that program. */
 function lockWithFlock(dir: string): LockAttempt {
   const file = openSync(`${dir}/.lock`, LOCK_FLAGS);
-  const outcome = runFlock(file);
-  if (outcome === 'locked') return { release: () => closeSync(file) };
+  const outcome = runFlock(['0'], file);
+  // Deno passes /dev/null in place of the descriptor, so only a conflict proves that the file is locked.
+  if (outcome === 'locked' && runFlock([`${dir}/.lock`, 'true'], 'ignore') === 'in-use')
+    return { release: () => closeSync(file) };
   closeSync(file);
-  return outcome;
+  return outcome === 'locked' ? 'unsupported' : outcome;
 }
 
-function runFlock(file: number): 'locked' | 'in-use' | 'unsupported' {
+function runFlock(args: readonly string[], stdin: number | 'ignore'): 'locked' | 'in-use' | 'unsupported' {
   try {
-    const { status, stderr } = spawnSync('flock', ['-n', '0'], { stdio: [file, 'ignore', 'pipe'] });
+    const { status, stderr } = spawnSync('flock', ['-n', ...args], { stdio: [stdin, 'ignore', 'pipe'] });
     if (status === 0) return 'locked';
     // BusyBox exits with 1 after any error, but is silent only about a conflict.
     return status === 1 && stderr.length === 0 ? 'in-use' : 'unsupported';
