@@ -25,7 +25,10 @@ export async function run(note: Note) {
     await cluster.terminate('broker', 1, WAIT_MS);
     note(`stops in ${Math.round(performance.now() - started)} ms`);
     const logDir = readProperties(cluster.configFile('broker', 1))['log.dirs']!;
-    ok(existsSync(join(logDir, '.kafka_cleanshutdown')), `the shutdown was not clean: ${cluster.recentLog().slice(-600)}`);
+    ok(
+      existsSync(join(logDir, '.kafka_cleanshutdown')),
+      `the shutdown was not clean: ${cluster.recentLog().slice(-600)}`,
+    );
 
     const child = cluster.restart('broker', 1);
     let log = '';

@@ -45,9 +45,9 @@ export async function runContainer(variables: NodeJS.ProcessEnv): Promise<void> 
         writeContainerState(variables, 'ready');
         process.stdout.write(containerBanner(parts.config, performance.now()));
       },
-      stop() {
+      stop(onProgress) {
         stopped.abort();
-        return node.stop();
+        return node.stop(onProgress);
       },
     };
   };

@@ -55,8 +55,11 @@ function isOnOneHost(server: ServerConfig): boolean {
   const listeners = [...(server.list('listeners') ?? []), ...(server.list('advertised.listeners') ?? [])];
   const own = hostsOf(['localhost', ...listeners.map((listener) => listener.replace(/^.*:\/\//, ''))]);
   // Unlike the address of a voter, one of these may be a load balancer, unless it is known to be this node's own.
-  const isOwnHost = (hosts: ReadonlySet<string>): boolean => hosts.size <= 1 && [...hosts].every((host) => own.has(host));
-  return voters.size <= 1 && [server.list('controller.quorum.bootstrap.servers'), zookeeper].map(hostsOf).every(isOwnHost);
+  const isOwnHost = (hosts: ReadonlySet<string>): boolean =>
+    hosts.size <= 1 && [...hosts].every((host) => own.has(host));
+  return (
+    voters.size <= 1 && [server.list('controller.quorum.bootstrap.servers'), zookeeper].map(hostsOf).every(isOwnHost)
+  );
 }
 
 function hostsOf(addresses: readonly string[]): ReadonlySet<string> {

@@ -36,14 +36,17 @@ export async function openLogs(platform: Platform, config: NodeConfig): Promise<
     checkUniqueDirectoryIds(logDirectories);
     if (logDirectories.length === 0) throw new Error(`all log directories are offline: ${dataDirs.join()}`);
   } catch (error) {
-    await closeLogs({ logDirectories }, () => undefined);
+    await closeLogs({ logDirectories });
     throw error;
   }
   return { logDirectories, unopenedDirectories };
 }
 
 /** Closes log directories that the broker never used, so that the next start finds them in the same state. */
-export async function closeLogs({ logDirectories }: Pick<OpenedLogs, 'logDirectories'>, onProgress: () => void): Promise<void> {
+export async function closeLogs(
+  { logDirectories }: Pick<OpenedLogs, 'logDirectories'>,
+  onProgress = (): void => undefined,
+): Promise<void> {
   for (const { logs } of logDirectories) await logs.close(logs.cleanShutdownEpoch, onProgress);
 }
 

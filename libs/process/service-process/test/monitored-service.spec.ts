@@ -20,7 +20,7 @@ describe('createMonitoredService', () => {
     takenPort = (taken.address() as AddressInfo).port;
   });
   afterEach(async () => {
-    for (const service of running.splice(0)) await service.stop();
+    for (const service of running.splice(0)) await service.stop(() => undefined);
     taken.close();
   });
 
@@ -140,7 +140,7 @@ describe('createMonitoredService', () => {
     const events: string[] = [];
     const service = create(configOf(port, 'zookeeper'), events);
     const starting = service.start();
-    await service.stop();
+    await service.stop(() => undefined);
     await starting;
     expect(events).toEqual(['stopped']);
     await expect(fetch(`http://127.0.0.1:${port}/healthz`)).rejects.toThrow();

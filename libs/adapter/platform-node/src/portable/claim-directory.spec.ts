@@ -28,7 +28,14 @@ const kills: (() => Promise<unknown>)[] = [];
 
 beforeAll(() => {
   const stdin = { contents: PROGRAM, resolveDir: __dirname };
-  const built = buildSync({ stdin, bundle: true, minify: true, write: false, platform: 'node', conditions: ['@milena/source'] });
+  const built = buildSync({
+    stdin,
+    bundle: true,
+    minify: true,
+    write: false,
+    platform: 'node',
+    conditions: ['@milena/source'],
+  });
   program = built.outputFiles[0]!.text;
 });
 

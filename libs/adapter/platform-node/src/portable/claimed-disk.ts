@@ -54,7 +54,9 @@ async function claimOnLinux(dir: string): Promise<DiskLock | undefined> {
     }
     isClaimed = held.length > 0;
     if (isClaimed) return { release };
-    throw new Error(`failed to lock ${dir}: install the program flock, or use a file system that supports Unix sockets`);
+    throw new Error(
+      `failed to lock ${dir}: install the program flock, or use a file system that supports Unix sockets`,
+    );
   } finally {
     if (!isClaimed) release();
   }

@@ -267,12 +267,10 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
       await this.changes.barrier((queued) =>
         node === this.#tree.root ? isInRoot(queued) : queued.lanes.includes(lane),
       );
-      await this.runSync(() => this.target.fsyncDirectory(path))
-        .catch((error: unknown) => {
-          const isMoved =
-            error instanceof DiskError && error.code === 'ENOENT' && (path !== node.path || node.isRemoved);
-          if (!isMoved) throw error;
-        });
+      await this.runSync(() => this.target.fsyncDirectory(path)).catch((error: unknown) => {
+        const isMoved = error instanceof DiskError && error.code === 'ENOENT' && (path !== node.path || node.isRemoved);
+        if (!isMoved) throw error;
+      });
     }
   }
 

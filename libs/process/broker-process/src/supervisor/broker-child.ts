@@ -68,7 +68,10 @@ export class BrokerChild {
 
   /** Shuts the broker down, and resolves like `exited`. Kills the process if its shutdown is stuck. */
   async stop(onProgress: () => void): Promise<DescribedExit> {
-    await stopChild(this.#process, { stallTimeoutMs: shutdownStallTimeoutMs({ isBroker: true, level: 1 }), onProgress });
+    await stopChild(this.#process, {
+      stallTimeoutMs: shutdownStallTimeoutMs({ isBroker: true, level: 1 }),
+      onProgress,
+    });
     return this.exited;
   }
 
@@ -77,7 +80,8 @@ export class BrokerChild {
     if (message.type === 'response') this.#requests?.handleResponse(message.id, message.response);
     else if (message.type === 'serving') this.#servingSinceMs = clock.monotonicMs();
     // A request that cannot be sent ends when the process has exited.
-    else if (message.type === 'loaded') this.#requests = new BrokerRequests(timers, (request) => this.#process.send(request, () => undefined));
+    else if (message.type === 'loaded')
+      this.#requests = new BrokerRequests(timers, (request) => this.#process.send(request, () => undefined));
   }
 
   #log(lines: readonly string[]): void {

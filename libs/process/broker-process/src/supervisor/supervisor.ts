@@ -78,7 +78,9 @@ export class Supervisor implements SupervisorService {
   /** Stops all brokers at the same time. Rejects if one of them did not shut down cleanly. */
   async stop(onProgress: () => void): Promise<void> {
     this.#isStopping = true;
-    const exits = await Promise.all(this.#brokers.map(async (broker) => [broker, await broker.stop(onProgress)] as const));
+    const exits = await Promise.all(
+      this.#brokers.map(async (broker) => [broker, await broker.stop(onProgress)] as const),
+    );
     this.#lock.release();
     const unclean = exits.flatMap(([{ nodeId }, exit]) => (exit ? [`broker ${nodeId} ${exit.description}`] : []));
     if (unclean.length > 0) throw new Error(unclean.join('; '));
