@@ -91,7 +91,7 @@ describe('records and groups from the command line', () => {
     expect(await read()).toMatchObject({ code: 0, stdout: 'three\n' });
     const reset = (...words: string[]) =>
       run('milena', 'group', 'reset-offsets', 'billing', 'orders', ...words, '-o', 'ndjson', ...address);
-    for (const [to, offset] of Object.entries({ start: 0, 99: 3, '2001-01-01': 0, '2999-01-01T00:00:00Z': 3 }))
+    for (const [to, offset] of Object.entries({ start: 0, 3: 3, '2001-01-01': 0, '2999-01-01T00:00:00Z': 3 }))
       expect(JSON.parse((await reset('--to', to, '--dry-run')).stdout)).toEqual({
         topic: 'orders',
         partition: 0,

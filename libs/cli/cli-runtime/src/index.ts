@@ -11,7 +11,7 @@ export {
   prepareConnections,
 } from './definitions/connection-options';
 export { durationMs, timeoutOption } from './definitions/durations';
-export { isoTime, pointInTime } from './definitions/iso-time';
+export { pointInTime } from './definitions/iso-time';
 export { configValues, keyValues } from './definitions/key-value';
 export { MilenaCommand } from './definitions/milena-command';
 export {
@@ -28,12 +28,5 @@ export {
 export { partitionNumber, placement } from './definitions/partition-numbers';
 export { type ProgramContext } from './definitions/program-context';
 export { idIn, resourceId, resourceIds } from './definitions/resource-arguments';
-export {
-  dataText,
-  printObject,
-  printRows,
-  tableText,
-  type Column,
-  type OutputFormat,
-} from './output/printer';
-export { printable, printableLines } from '@milena/model';
+export { dataText, printObject, printRows, tableText, type Column, type OutputFormat } from './output/printer';
+export { printable } from '@milena/model';

@@ -49,6 +49,7 @@ export {
   type GroupPosition,
   type ReadableOffsets,
 } from './group-offsets';
+export { checkOffsetReached, outOfRangeWarnings, type RequestedOffset } from './reset-offsets';
 export { runAtOnce, runFirstStep, type Steps } from './steps';
 export { KeyCounts } from './key-counts';
 export { LruCache } from './lru-cache';
@@ -62,6 +63,7 @@ export {
 } from './services';
 export { unknownGroupWarning } from './unknown-group-warning';
 export { MILENA_VERSION } from './version';
+export { isoTime } from './iso-time';
 export { isSameList } from './is-same-list';
 export { LOG_LEVELS, parseLogLevel, type LogLevel } from './log-level';
 export { parseQuantity, quantitySyntax, quantityText, unitOfKey, withoutUnit } from './quantity';

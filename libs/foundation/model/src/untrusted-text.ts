@@ -18,10 +18,11 @@ export function printableLines(text: string): string {
 }
 
 /**
- * Quotes `text` as one word of a command for sh, bash, zsh and fish; a plain word stays as it is. The result is
+ * Quotes one word of a command for sh, bash, zsh and fish; a plain word stays as it is. The result is
  * printable: hidden characters are written as `$'\xNN'`, which bash and zsh read, and fish rejects.
  */
-export function shellWord(text: string): string {
+export function shellWord(word: string | number): string {
+  const text = `${word}`;
   if (PLAIN_WORD.test(text)) return text;
   if (text === '') return "''";
   // No argument can hold a NUL. bash would drop it, and the word would name something else.

@@ -497,7 +497,7 @@ function operatorRequests({ cluster, admin, sendAdmin }: Target): ExpensiveReque
       `offsets of ${all}`,
       {},
       {
-        prepare: () => sendAdmin('GroupService/ResetGroupOffsets', { ...offsets, offset: '1' }),
+        prepare: () => sendAdmin('GroupService/ResetGroupOffsets', { ...offsets, position: 'LOG_POSITION_END' }),
       },
     ),
     admin('BackupService/CreateBackup', `recovery point of ${all}`, { wait: true }),

@@ -1,4 +1,4 @@
-import { CommandFailure, isoTime, partitionNumber, printRows, type Column } from '@milena/cli-runtime';
+import { CommandFailure, partitionNumber, printRows, type Column } from '@milena/cli-runtime';
 import {
   kafkaFailure,
   LOG_ENDS,
@@ -8,8 +8,17 @@ import {
   type ClusterOptions,
 } from '@milena/cli-runtime/kafka';
 import { alterShareGroupOffsets, deleteShareGroupOffsets, offsetCommit, offsetDelete } from '@milena/kafka-protocol';
-import { clampOffset, errorName, unknownGroupWarning } from '@milena/model';
+import {
+  checkOffsetReached,
+  clampOffset,
+  errorName,
+  isoTime,
+  outOfRangeWarnings,
+  unknownGroupWarning,
+  type RequestedOffset,
+} from '@milena/model';
 import { printWarnings } from '../print-warnings';
+import { reportTime } from '../report-time';
 import { topicPartitions } from '../topic-partitions';
 import { describeGroupOfType, groupType } from './group-types';
 
@@ -34,11 +43,13 @@ const COLUMNS: readonly Column<{ readonly topic: string; readonly partition: num
   { heading: 'PARTITION', cell: ({ partition }) => partition },
 ];
 
-/** Parses `--to` as an offset, which is later clamped to the range of the log, or as a timestamp. */
-function parseTarget(text: string): { readonly offset: number } | { readonly timestamp: number } {
-  if (text === 'start' || text === 'end') return { offset: text === 'start' ? 0 : Infinity };
+type Target = { readonly side: 'start' | 'end' } | { readonly offset: number } | { readonly timestamp: number };
+
+function parseTarget(text: string): Target {
+  if (text === 'start' || text === 'end') return { side: text };
   if (/^\d{1,15}$/.test(text)) return { offset: Number(text) };
   const timestamp = isoTime(text);
+  reportTime('--to', timestamp);
   if (timestamp !== undefined) return { timestamp };
   throw new CommandFailure(2, `--to ${text}: must be start, end, an offset, or a time such as 2026-01-31T12:00:00Z`);
 }
@@ -48,7 +59,7 @@ function partitionsOf(cluster: ClusterClient, { topic, partitions }: OffsetsOf):
   return topicPartitions(cluster, topic, named);
 }
 
-async function offsetsAt(cluster: ClusterClient, of: OffsetsOf, target: ReturnType<typeof parseTarget>) {
+async function offsetsAt(cluster: ClusterClient, of: OffsetsOf, target: Target) {
   const { topic } = of;
   const partitions = await partitionsOf(cluster, of);
   const at = async (timestamp: number) => (await partitionEnds(cluster, [topic], timestamp)).get(topic);
@@ -56,13 +67,22 @@ async function offsetsAt(cluster: ClusterClient, of: OffsetsOf, target: ReturnTy
   // offset.
   const ends = await at(LOG_ENDS.end);
   const firsts = await at('timestamp' in target ? target.timestamp : LOG_ENDS.start);
-  return partitions.map((partition) => {
+  const logs = partitions.map((partition) => {
     const end = ends?.get(partition);
     const first = firsts?.get(partition);
     if (end === undefined || first === undefined) throw kafkaFailure(`${topic}-${partition}`, 'LEADER_NOT_AVAILABLE');
-    if ('timestamp' in target) return { topic, partition, offset: first < 0 ? end : first };
-    return { topic, partition, offset: clampOffset(target.offset, { logStartOffset: first, highWatermark: end }) };
+    // For a time, `first` is the first offset at that time, or -1 if all records are older.
+    return { topic, partition, logStartOffset: first < 0 ? end : first, highWatermark: end };
   });
+  if ('offset' in target) checkOffset(logs.map((log) => ({ ...log, wanted: target.offset })));
+  const wanted = 'offset' in target ? target.offset : 'side' in target && target.side === 'end' ? Infinity : 0;
+  return logs.map((log) => ({ topic, partition: log.partition, offset: clampOffset(wanted, log) }));
+}
+
+function checkOffset(requests: readonly RequestedOffset[]): void {
+  const reached = checkOffsetReached(requests);
+  if (!reached.ok) throw new CommandFailure(2, `${reached.error.message}, such as --to 2026-01-31T12:00:00Z`);
+  printWarnings(outOfRangeWarnings(requests));
 }
 
 const firstError = (topics: readonly { readonly partitions: readonly { readonly errorCode: number }[] }[]) =>

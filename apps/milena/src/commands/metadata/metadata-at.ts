@@ -1,6 +1,8 @@
 import { CommandFailure, dataText, type OutputFormat } from '@milena/cli-runtime';
 import { imageRecords } from '@milena/metadata';
 import { metadataAt, shownFields, type HistoryPoint, type MetadataMoment } from '@milena/metadata-history';
+import { isoTime } from '@milena/model';
+import { reportTime } from '../report-time';
 import { logFailure } from './metadata-records';
 import { storagePlatform } from '../storage/storage-platform';
 
@@ -33,12 +35,11 @@ function readMoment(point: HistoryPoint, path: string): MetadataMoment {
   }
 }
 
-const ISO_8601 = /^\d{4}-\d\d-\d\d(T\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)?)?$/;
-
 /** Parses an offset (up to 11 digits), milliseconds since the Unix epoch (12 to 15 digits) or an ISO 8601 time. */
 export function parsePoint(text: string): HistoryPoint {
   if (/^\d{1,11}$/.test(text)) return { offset: Number(text) };
-  const timestamp = /^\d{12,15}$/.test(text) ? Number(text) : ISO_8601.test(text) ? Date.parse(text) : NaN;
-  if (!Number.isNaN(timestamp)) return { timestamp };
+  const timestamp = /^\d{12,15}$/.test(text) ? Number(text) : isoTime(text);
+  reportTime(text, timestamp);
+  if (timestamp !== undefined) return { timestamp };
   throw new CommandFailure(2, `${text}: must be an offset or a time, such as 2026-11-22T07:00:00Z`);
 }

@@ -1,6 +1,8 @@
-import { count, durationMs, isoTime } from '@milena/cli-runtime';
+import { count, durationMs } from '@milena/cli-runtime';
+import { isoTime } from '@milena/model';
 import { Option, type Command } from 'commander';
 import { byteRate } from '../byte-rate';
+import { reportTime } from '../report-time';
 
 /** The options that configure a link. In an update, an option that is not given leaves its setting unchanged. */
 export interface LinkOptions {
@@ -71,9 +73,11 @@ export function topicsOption(): Option {
 export function sinceOption(): Option {
   const description =
     'Skip records older than a duration such as 1h, or than a time such as 2026-01-31T12:00:00Z, except in compacted topics';
-  return new Option('--since <duration or time>', description).argParser(
-    (text) => isoTime(text) ?? Math.max(0, Date.now() - durationMs(text)),
-  );
+  return new Option('--since <duration or time>', description).argParser((text) => {
+    const sinceMs = isoTime(text) ?? Math.max(0, Date.now() - durationMs(text));
+    reportTime('--since', sinceMs);
+    return sinceMs;
+  });
 }
 
 /** Collects patterns. An empty one adds nothing, so that `--exclude-topics ''` clears the list. */

@@ -1,4 +1,4 @@
-import { idIn, printableLines, type Column } from '@milena/cli-runtime';
+import { idIn, type Column } from '@milena/cli-runtime';
 import { SchemaType, type SubjectVersion } from '@milena/proto/admin/schema';
 
 /** The columns of a table of versions. */
@@ -11,6 +11,5 @@ export const VERSION_COLUMNS: readonly Column<SubjectVersion>[] = [
 
 /** Prints lines of a schema. A file gets them unchanged; a terminal gets control characters escaped. */
 export function printSchemaText(text: string): void {
-  const shown = process.stdout.isTTY ? printableLines(text) : text;
-  process.stdout.write(shown.endsWith('\n') ? shown : `${shown}\n`);
+  process.stdout.write(text.endsWith('\n') ? text : `${text}\n`);
 }

@@ -2,6 +2,7 @@ import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import { CommandFailure, type GatewayOptions } from '@milena/cli-runtime';
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { RecordService, TruncatedPartitionSchema } from '@milena/proto/admin/record';
+import { reportTime } from '../report-time';
 
 export interface DeleteRecordsOptions extends GatewayOptions {
   readonly partition: readonly number[];
@@ -24,6 +25,7 @@ export async function deleteRecords(topic: string, options: DeleteRecordsOptions
     throw new CommandFailure(2, 'give exactly one of --before-offset, --before-time and --all');
   if (beforeOffset !== undefined && partition.length === 0)
     throw new CommandFailure(2, '--before-offset needs --partition, because each partition has its own offsets');
+  reportTime('--before-time', beforeTime);
   const request = { parent: `topics/${topic}`, partitionIndexes: [...partition], range, validateOnly: options.dryRun };
   const { partitions } = await withGateway(options, (gateway) => gateway.client(RecordService).deleteRecords(request));
   await printMessages(options.output, TruncatedPartitionSchema, partitions, [

@@ -3,6 +3,7 @@ import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import { CommandFailure, type Column, type GatewayOptions } from '@milena/cli-runtime';
 import { printMessages, withGateway } from '@milena/cli-runtime/gateway';
 import { RecordSchema, IsolationLevel, RecordService } from '@milena/proto/admin/record';
+import { reportTime } from '../report-time';
 import { timeCell } from '../time-cell';
 
 const CELL_CHARACTERS_MAX = 100;
@@ -44,6 +45,7 @@ export async function searchRecords(topic: string, text: string | undefined, opt
   if (!text && key + value + header === '')
     throw new CommandFailure(2, 'give a text to find, or one of --key, --value and --header');
   if (count === 0) throw new CommandFailure(2, '--count 0: must be at least 1');
+  reportTime('--since', options.since);
   const request = {
     parent: `topics/${topic}`,
     partitionIndexes: [...options.partition],
@@ -93,13 +95,11 @@ function startOf({ since, newest }: SearchOptions) {
 }
 
 /**
- * Formats a key or value as one short line without control characters.
+ * Formats a key or value as one short line.
  * `completeBytes` is 0 unless the gateway has truncated the record.
  */
 function cellOf(data: string | Uint8Array | undefined, completeBytes: number): string {
   if (data === undefined) return '(null)';
   if (typeof data !== 'string') return `(${completeBytes || data.length} bytes)`;
-  return (
-    data.slice(0, CELL_CHARACTERS_MAX).replace(/[\s\p{Cc}]/gu, ' ') + (data.length > CELL_CHARACTERS_MAX ? '...' : '')
-  );
+  return data.slice(0, CELL_CHARACTERS_MAX).replace(/\s/g, ' ') + (data.length > CELL_CHARACTERS_MAX ? '...' : '');
 }

@@ -309,7 +309,7 @@ describe('the offsets of a group', () => {
     ['position', LogPosition.END, 20],
     ['offset', 12n, 12],
     ['offset', 0n, 10],
-    ['offset', 2n ** 62n, 20],
+    ['offset', 20n, 20],
     ['time', { seconds: 5n }, 15],
   ])('are reset by %s (%#), within the range of the log', async (kind, value, at) => {
     const { fixture, changes } = await start();
@@ -343,6 +343,7 @@ describe('the offsets of a group', () => {
     [{ target, validateOnly: true }, undefined],
     [{}, 'INVALID_REQUEST'],
     [{ target: { case: 'offset', value: -1n } }, 'INVALID_REQUEST'],
+    [{ target: { case: 'offset', value: 1_710_072_000_000n } }, 'INVALID_REQUEST'],
     [{ target: { case: 'time', value: { seconds: 2n ** 62n } } }, 'INVALID_REQUEST'],
     [{ target, topic: 'topics/none' }, 'UNKNOWN_TOPIC_OR_PARTITION'],
     [{ target, partitionIndexes: [0, 2] }, 'UNKNOWN_TOPIC_OR_PARTITION'],
@@ -365,6 +366,13 @@ describe('the offsets of a group', () => {
     ]);
     await fixture.call('GroupService/ResetGroupOffsets', { ...request, target: { case: 'shift', value } });
     expect(changes).toEqual([{ groupId: atOne, topic: 'orders', offsets: [{ partition: 1, offset: to }] }]);
+  });
+
+  it('are shifted to the end with a warning if the shift goes beyond it', async () => {
+    const { fixture } = await start([['orders', 1, 15n]]);
+    const shift = { ...request, target: { case: 'shift', value: 100n } };
+    const { warnings } = await fixture.call('GroupService/ResetGroupOffsets', shift);
+    expect(warnings).toContain('offset 115 is beyond the end of orders-1; using 20');
   });
 
   const allTopics = { name: request.name, allTopics: true, target };

@@ -104,12 +104,14 @@ export async function resetGroupOffsets(
   if (!selected.ok) return selected;
   // All targets are resolved before the first commit, so that an unavailable leader leaves the group unchanged.
   const commits: Plain<CommitGroupOffsetsRequest>[] = [];
+  const warnings: string[] = [];
   for (const { groupId, topic, partitions } of [selected.value].flat()) {
     const found = await targetOffsets(context, partitions, request.target, call);
     if (!found.ok) return found;
-    commits.push({ groupId, topic, offsets: found.value });
+    commits.push({ groupId, topic, offsets: found.value.offsets });
+    warnings.push(...found.value.warnings);
   }
-  const warnings = await unknownGroupWarnings(context, resourceId(request.name), 'offsets', call);
+  warnings.push(...(await unknownGroupWarnings(context, resourceId(request.name), 'offsets', call)));
   for (const commit of commits) {
     const done = await (request.validateOnly
       ? checkEmpty(context, commit.groupId, call)

@@ -1,6 +1,18 @@
-import { partitionName, type AdminCall, type AdminRequest } from '@milena/admin-api';
+import { invalidField, partitionName, type AdminCall, type AdminRequest } from '@milena/admin-api';
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
-import { clampOffset, failure, NO_NODE, offset, success, type Result, type TopicPartition } from '@milena/model';
+import {
+  checkOffsetReached,
+  clampOffset,
+  failure,
+  NO_NODE,
+  offset,
+  outOfRangeWarnings,
+  success,
+  type ReadableOffsets,
+  type RequestedOffset,
+  type Result,
+  type TopicPartition,
+} from '@milena/model';
 import { LogPosition, type GroupService } from '@milena/proto/admin/group';
 import type { PartitionOffset } from '@milena/proto/broker/broker_admin';
 import type { GatewayContext } from '../gateway-context';
@@ -17,7 +29,9 @@ export interface ResetPartition extends PartitionWithLeader {
 }
 
 type Target = AdminRequest<typeof GroupService, 'resetGroupOffsets'>['target'];
-type Found = Promise<Result<readonly Plain<PartitionOffset>[]>>;
+type Found = Promise<
+  Result<{ readonly offsets: readonly Plain<PartitionOffset>[]; readonly warnings: readonly string[] }>
+>;
 
 /**
  * Resolves the target of an offset reset to an offset per partition. Fails if a partition's leader does not respond.
@@ -31,27 +45,27 @@ export async function targetOffsets(
   const unled = partitions.find(({ leaderId }) => leaderId === NO_NODE);
   if (unled !== undefined) return noLeader(unled.topicPartition);
   if (target.case === 'time') return atTime(context, partitions, requestedMs(target.value), call);
-  if (target.case === 'offset') return nearest(context, partitions, () => Number(target.value), call);
-  if (target.case === 'shift')
-    return nearest(context, partitions, ({ committedOffset = 0n }) => Number(committedOffset + target.value), call);
-  return nearest(context, partitions, () => (target.value === LogPosition.START ? 0 : Infinity), call);
-}
-
-async function nearest(
-  context: GatewayContext,
-  partitions: readonly ResetPartition[],
-  wanted: (partition: ResetPartition) => number,
-  call: AdminCall,
-): Found {
   const { logs } = await leaderLogs(context, partitions, call);
-  const offsets: Plain<PartitionOffset>[] = [];
+  const requests: RequestedOffset[] = [];
   for (const each of partitions) {
     const { topicPartition } = each;
     const log = logs.get(partitionKey(topicPartition));
     if (log === undefined) return noLeader(topicPartition);
-    offsets.push({ partition: topicPartition.partition, offset: offset(clampOffset(wanted(each), log)) });
+    const { logStartOffset, highWatermark } = log;
+    requests.push({ ...topicPartition, logStartOffset, highWatermark, wanted: wantedOffset(target, each, log) });
   }
-  return success(offsets);
+  const reached = target.case === 'offset' ? checkOffsetReached(requests) : success(undefined);
+  if (!reached.ok) return invalidField('offset', reached.error.message);
+  return success({
+    offsets: requests.map((each) => ({ partition: each.partition, offset: offset(clampOffset(each.wanted, each)) })),
+    warnings: outOfRangeWarnings(requests),
+  });
+}
+
+function wantedOffset(target: Target, { committedOffset = 0n }: ResetPartition, log: ReadableOffsets): number {
+  if (target.case === 'offset') return Number(target.value);
+  if (target.case === 'shift') return Number(committedOffset + target.value);
+  return target.value === LogPosition.START ? log.logStartOffset : log.highWatermark;
 }
 
 async function atTime(
@@ -76,7 +90,7 @@ async function atTime(
     if (!response.ok) return response;
     offsets.push(response.value.offsets);
   }
-  return success(offsets.flat().sort((left, right) => left.partition - right.partition));
+  return success({ offsets: offsets.flat().sort((left, right) => left.partition - right.partition), warnings: [] });
 }
 
 function noLeader(topicPartition: TopicPartition): Result<never> {

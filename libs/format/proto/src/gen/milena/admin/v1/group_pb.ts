@@ -585,7 +585,7 @@ export type ResetGroupOffsetsRequest = Message<"milena.admin.v1.ResetGroupOffset
   } | {
     /**
      * Resets to this offset. An offset that is out of range is replaced by the earliest or latest offset, whichever is
-     * nearer.
+     * nearer, with a warning. An offset beyond the end of every selected partition of a topic is rejected.
      *
      * @generated from field: int64 offset = 5;
      */
