@@ -62,7 +62,9 @@ ${index.join('\n')}
 
 ## Output and exit codes
 
-Commands print data to stdout and messages to stderr. For scripts, use \`--output json\`, \`yaml\` or \`ndjson\`.
+Commands print data to stdout and messages to stderr. For scripts, use \`--output json\`, \`yaml\` or \`ndjson\`. On a terminal, control characters are shown as \`\\xNN\`.
+
+A time without a zone is UTC, as in Kafka's tools. A command prints the time that it uses to stderr.
 
 | Exit code | Meaning |
 | --- | --- |
@@ -74,6 +76,7 @@ Commands print data to stdout and messages to stderr. For scripts, use \`--outpu
 | 4, 5 | \`topic verify\`: a replica has a problem (4) or was not checked (5) |
 | 4, 5 | \`mirror verify\`: the mirror differs (4) or was not compared completely (5) |
 | 124 | Timed out |
+| 130, 143 | Interrupted by SIGINT (130) or SIGTERM (143) before the end |
 
 ${commands.map(section).join('\n')}`;
   return format(page, { ...(await resolveConfig(cliPage)), parser: 'markdown' });

@@ -1,5 +1,3 @@
-import { printableLines } from '@milena/cli-runtime';
-
 /** Errors of the storage libs, by name, because importing their classes would slow down the start of every command. */
 const STORAGE_ERRORS = ['DiskError', 'UnusableLogDirectory'];
 
@@ -10,8 +8,7 @@ const STORAGE_ERRORS = ['DiskError', 'UnusableLogDirectory'];
 export function exitOnUncaughtError(error: unknown): void {
   // A running service has a listener of its own, which logs the error and exits.
   if (process.listenerCount('uncaughtException') > 1) return;
-  if (error instanceof Error && isSystemError(error))
-    process.stderr.write(`milena: ${printableLines(error.message)}\n`);
+  if (error instanceof Error && isSystemError(error)) process.stderr.write(`milena: ${error.message}\n`);
   else console.error(error);
   process.exit(1);
 }

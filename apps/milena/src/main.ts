@@ -1,6 +1,7 @@
-import { CommandFailure, printableLines } from '@milena/cli-runtime';
+import { CommandFailure } from '@milena/cli-runtime';
 import { CommanderError } from 'commander';
-import { exitOnClosedPipe } from './exit-on-closed-pipe';
+import { ignoreClosedPipe } from './closed-pipe';
+import { escapeOutput } from './escape-output';
 import { exitOnUncaughtError } from './exit-on-uncaught-error';
 import { runCommand } from './run-command';
 
@@ -9,15 +10,17 @@ async function main(): Promise<void> {
   // Formatted log directories contain SCRAM credentials: other users of the machine get no access to any new file.
   process.umask(process.umask(0o077) | 0o007);
   process.on('uncaughtException', exitOnUncaughtError);
-  process.stdout.on('error', exitOnClosedPipe);
+  process.stdout.on('error', ignoreClosedPipe);
+  // A pipe or a file gets the data as it is.
+  if (process.stdout.isTTY) escapeOutput(process.stdout);
+  escapeOutput(process.stderr);
   try {
     await runCommand(process.argv.slice(2), { environment: process.env });
   } catch (error) {
     if (error instanceof CommanderError) {
       process.exitCode = error.exitCode === 0 ? 0 : 2; // commander has already printed the error
     } else if (error instanceof CommandFailure) {
-      // A message may quote a schema, or the source of a mirror link.
-      process.stderr.write(`milena: ${printableLines(error.message)}\n`);
+      process.stderr.write(`milena: ${error.message}\n`);
       process.exitCode = error.exitCode;
     } else {
       throw error;

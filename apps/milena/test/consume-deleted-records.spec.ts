@@ -33,7 +33,14 @@ it('continues without a group at the log start when DeleteRecords overtakes it',
     },
   });
   const print = ({ offset }: { readonly offset: number }) => Buffer.from(`${offset}`);
-  const sink = new RecordSink({ output, print, countMax: Infinity, finishTimeoutMs: 0, onFull: () => undefined });
+  const sink = new RecordSink({
+    output,
+    pipe: undefined,
+    print,
+    countMax: Infinity,
+    finishTimeoutMs: 0,
+    onFull: () => undefined,
+  });
   const selector = await createRecordSelector({ ...options, format: '%o' }, false);
   const client = createKafkaClient(options);
   const partitions = [{ topic: 'orders', partition: 0, committed: undefined }];

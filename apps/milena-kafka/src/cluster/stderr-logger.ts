@@ -1,3 +1,4 @@
+import { printable } from '@milena/model';
 import type { Logger } from '@milena/platform';
 import type { KafkaOptions } from '../api/options';
 
@@ -14,7 +15,9 @@ export function stderrLogger(from: KafkaOptions['log'], bound: object = {}): Log
   const at = (level: (typeof LEVELS)[number]): Logger['info'] => {
     if (from === undefined || LEVELS.indexOf(level) < LEVELS.indexOf(from)) return () => undefined;
     return (message, facts) =>
-      void process.stderr.write(`milena-kafka ${level}: ${message} ${JSON.stringify({ ...bound, ...facts }, shown)}\n`);
+      void process.stderr.write(
+        `milena-kafka ${level}: ${printable(`${message} ${JSON.stringify({ ...bound, ...facts }, shown)}`)}\n`,
+      );
   };
   const child = (facts: object): Logger => stderrLogger(from, { ...bound, ...facts });
   return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child };

@@ -16,4 +16,10 @@ describe('prettyLine', () => {
       '01:02:03.004 info  broker-1 became leader epoch=3 topic="two words" isr=[1,2]\n',
     );
   });
+
+  it("escapes a client's control characters", () => {
+    const facts = { msg: 'a\nb', group: '\x1b[2J', ids: ['\x9b2J'] };
+    const line = JSON.stringify({ level: 'warn', time: '2026-11-22T01:02:03.004Z', service: 'broker', ...facts });
+    expect(prettyLine(line, false)).toBe('01:02:03.004 warn  broker a\\x0ab group=\\x1b[2J ids=["\\x9b2J"]\n');
+  });
 });

@@ -1,4 +1,5 @@
 import { styleText } from 'node:util';
+import { printable } from '@milena/model';
 
 const COLOURS = { debug: 'gray', info: 'green', warn: 'yellow', error: 'red' } as const;
 
@@ -11,7 +12,7 @@ export function prettyLine(line: string, coloured: boolean): string {
   const padded = String(level).padEnd(5);
   const shown = coloured ? styleText(colour, padded, { validateStream: false }) : padded;
   const rest = Object.entries(facts).map(([name, value]) => ` ${name}=${factText(value)}`);
-  return `${clock} ${shown} ${who} ${String(msg)}${rest.join('')}\n`;
+  return `${clock} ${shown} ${printable(`${who} ${String(msg)}${rest.join('')}`)}\n`;
 }
 
 function factText(value: unknown): string {

@@ -1,8 +1,8 @@
 /**
  * Exit codes of the CLI: 1 rejected or failed, 2 invalid usage or configuration, 3 not found, 124 timed out (as in
- * timeout(1)).
+ * timeout(1)), 130 and 143 interrupted by SIGINT and SIGTERM (as in a shell).
  */
-export type FailureExitCode = 1 | 2 | 3 | 124;
+export type FailureExitCode = 1 | 2 | 3 | 124 | 130 | 143;
 
 /**
  * An error that ends a command. The message is printed to stderr and should say what to do next; `exitCode` is the

@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Code, ConnectError } from '@connectrpc/connect';
+import { printable } from '@milena/model';
+import { writeUnescaped } from '../../escape-output';
 
 const POLL_INTERVAL_MS = 500;
 /** How long the gateway or the quorum may be unavailable before the command gives up. A failover takes seconds. */
@@ -66,10 +68,10 @@ function createDisplay(environment: ProgressEnvironment): (progress: Omit<Progre
     const percent = share === undefined ? '' : `${Math.floor(share * 100)}% `.padStart(5);
     if (stream.isTTY === true) {
       const bar = '#'.repeat(Math.floor((share ?? 0) * BAR_CHARACTERS)).padEnd(BAR_CHARACTERS, '-');
-      const line = share === undefined ? text : `[${bar}] ${percent}${text}`;
+      const line = printable(share === undefined ? text : `[${bar}] ${percent}${text}`);
       // A line that wraps cannot be overwritten. It may explain a stall, so it is printed once and in full.
-      if (line.length < (stream.columns ?? Infinity)) stream.write(`\r\x1b[K${line}`);
-      else if (text !== last.text) stream.write(`\r\x1b[K${line}\n`);
+      if (line.length < (stream.columns ?? Infinity)) writeUnescaped(stream, `\r\x1b[K${line}`);
+      else if (text !== last.text) writeUnescaped(stream, `\r\x1b[K${line}\n`);
       last = { ...last, text };
     } else if (text !== last.text && (isOver || environment.nowMs() - last.atMs >= LINE_INTERVAL_MS)) {
       stream.write(`${percent}${text}\n`);

@@ -6,6 +6,7 @@ import {
   ClusterService,
   type ClusterHealth,
 } from '@milena/proto/admin/cluster';
+import { exitOnClosedPipe } from '../../closed-pipe';
 
 export interface HealthOptions extends GatewayOptions {
   readonly watch?: boolean;
@@ -34,6 +35,7 @@ async function checkOnce(gateway: GatewayClient, output: OutputFormat): Promise<
 }
 
 async function watch(gateway: GatewayClient, output: OutputFormat): Promise<void> {
+  exitOnClosedPipe();
   for await (const { health } of gateway.client(ClusterService).watchClusterHealth({})) {
     if (health === undefined) continue;
     const text = await reportText(health, output);

@@ -7,6 +7,7 @@ import {
   type MilenaCommand,
 } from '@milena/cli-runtime';
 import { Argument } from 'commander';
+import { exitOnClosedPipe } from '../../closed-pipe';
 import type { DumpOptions } from './metadata-dump';
 import type { TailOptions } from './metadata-tail';
 import type { RecordFilter } from './through-gateway';
@@ -65,11 +66,11 @@ function addRecordCommands(metadata: MilenaCommand): void {
   addFilters(tail)
     .option('-n, --lines <n>', 'Number of records to print', nonNegativeInteger, LINES)
     .option('-f, --follow', 'Keep printing new records until interrupted')
-    .action(async (log: string | undefined, options: TailOptions & GatewayOptions & RecordFilter) =>
-      isOnDisk(log, options)
-        ? (await import('./metadata-tail.js')).tailMetadata(log, options)
-        : (await throughGateway()).printLastRecords(options),
-    );
+    .action(async (log: string | undefined, options: TailOptions & GatewayOptions & RecordFilter) => {
+      if (options.follow === true) exitOnClosedPipe();
+      if (isOnDisk(log, options)) await (await import('./metadata-tail.js')).tailMetadata(log, options);
+      else await (await throughGateway()).printLastRecords(options);
+    });
 }
 
 function addFilters(command: MilenaCommand): MilenaCommand {

@@ -2,7 +2,8 @@ import { CommandFailure } from '@milena/cli-runtime';
 import { createKafkaClient, valueOrThrow, type CommandClient } from '@milena/cli-runtime/kafka';
 import { consumeInGroup, type Assignment } from '@milena/kafka-client';
 import { topicPartitionName, type Failure, type TopicPartition } from '@milena/model';
-import { exitOnClosedPipe } from '../../exit-on-closed-pipe';
+import { pipeProbe } from './output-pipe';
+import { reportTime } from '../report-time';
 import { partitionCount } from './partition-count';
 import { printPartitions } from './print-partitions';
 import { recordPrinter, type ConsumedRecord } from './record-format';
@@ -32,7 +33,12 @@ export interface ConsumeOptions extends SelectorOptions {
 export async function consumeRecords(topics: readonly string[], options: ConsumeOptions): Promise<void> {
   const stopped = new AbortController();
   const stop = () => stopped.abort();
-  process.once('SIGINT', stop).once('SIGTERM', stop);
+  let interruption: NodeJS.Signals | undefined;
+  function onSignal(signal: NodeJS.Signals): void {
+    if (!stopped.signal.aborted) interruption = signal;
+    stop();
+  }
+  process.once('SIGINT', onSignal).once('SIGTERM', onSignal);
   let isLate = false;
   const timer = options.timeout === undefined ? undefined : setTimeout(onLate, options.timeout);
   function onLate(): void {
@@ -48,11 +54,17 @@ export async function consumeRecords(topics: readonly string[], options: Consume
   } finally {
     stop();
     clearTimeout(timer);
-    process.off('SIGINT', stop).off('SIGTERM', stop);
+    process.off('SIGINT', onSignal).off('SIGTERM', onSignal);
     // A write that a blocked reader has not taken is not committed, and must not keep the process alive.
     if (process.stdout.writableLength > 0) setImmediate(() => process.exit());
   }
   if (isLate) throw new CommandFailure(124, `timed out after ${options.timeout} ms; increase --timeout`);
+  // Without --exit and --count, a signal is the regular way to stop.
+  if (interruption !== undefined && (options.exit || options.count !== undefined))
+    throw new CommandFailure(
+      interruption === 'SIGINT' ? 130 : 143,
+      `interrupted by ${interruption}; the output is incomplete`,
+    );
 }
 
 async function consume(topics: readonly string[], options: ConsumeOptions, stopped: AbortController): Promise<void> {
@@ -65,11 +77,11 @@ async function consume(topics: readonly string[], options: ConsumeOptions, stopp
       2,
       '--group cannot be combined with --partition, or with an --offset other than start or end',
     );
+  if (start.from === 'time') reportTime('--offset', start.timestampMs);
   const selector = await createRecordSelector(options, process.stdout.isTTY);
-  // After a closed pipe the command must still commit and leave its group.
-  const output = process.stdout.off('error', exitOnClosedPipe);
   const sink = new RecordSink({
-    output,
+    output: process.stdout,
+    pipe: groupId === undefined ? undefined : pipeProbe(process.stdout.fd),
     print: recordPrinter(options.format),
     countMax,
     finishTimeoutMs: FINISH_TIMEOUT_MS,

@@ -121,7 +121,7 @@ export class RecordSelector {
     if (this.#warned.has(problem)) return;
     const more = this.#warned.add(problem).size < WARNINGS_MAX ? '' : '; further failures are not reported';
     const place = `the ${part} at offset ${record.offset} of ${topicPartitionName(record)}`;
-    const error = data.error.replace(/\p{Cc}/gu, ' ').replace(/\.$/, '');
+    const error = data.error.replace(/\.$/, '');
     printWarnings([`failed to decode ${place}${schemaOf(data) && ` with ${schemaOf(data)}`}: ${error}${more}`]);
   }
 }

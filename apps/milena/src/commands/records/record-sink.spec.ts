@@ -8,7 +8,14 @@ async function stopWhileBlocked(bytes: number, finishTimeoutMs: number) {
   const writes: (() => void)[] = [];
   const output = new Writable({ write: (_chunk, _encoding, done) => void writes.push(done) });
   const print = () => Buffer.alloc(bytes);
-  const sink = new RecordSink({ output, print, countMax: Infinity, finishTimeoutMs, onFull: () => undefined });
+  const sink = new RecordSink({
+    output,
+    pipe: undefined,
+    print,
+    countMax: Infinity,
+    finishTimeoutMs,
+    onFull: () => undefined,
+  });
   const stopped = new AbortController();
   const committed: (number | undefined)[] = [];
   const records = [{ offset: 7 }, { offset: 8 }] as unknown as ConsumedRecord[];
