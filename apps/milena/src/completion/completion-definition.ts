@@ -17,11 +17,17 @@ export function addCompletion(program: MilenaCommand, { environment }: ProgramCo
   program
     .command('__complete', { hidden: true })
     .argument('[words...]')
-    .action(async (words: string[]) => {
+    .option('--bash-line <line>')
+    .action(async (words: string[], { bashLine }: { readonly bashLine?: string }) => {
+      const { parseBashLine } = await import('./bash-line.js');
       const { completions } = await import('./completions.js');
       const { clusterNames } = await import('./cluster-names.js');
-      const candidates = await completions(program, words, clusterNames(environment));
-      const text = candidates.map(({ word, description }) => `${word}\t${description}\n`).join('');
+      const bash = bashLine === undefined ? undefined : parseBashLine(bashLine);
+      const candidates = await completions(program, bash?.words ?? words, clusterNames(environment));
+      const lines = candidates.flatMap(({ word, description }) =>
+        bash === undefined ? `${word}\t${description}` : (bash.restOf(word) ?? []),
+      );
+      const text = lines.map((line) => `${line}\n`).join('');
       // Exit explicitly: a lookup that timed out may still have an open socket.
       process.stdout.write(text, () => process.exit(0));
     });

@@ -1,4 +1,5 @@
 import { connectsToCluster, type ConnectionFlags } from '@milena/cli-runtime';
+import { printable } from '@milena/model';
 import type { Argument, Command, Option } from 'commander';
 
 /** A completion candidate for the word at the cursor. */
@@ -37,7 +38,8 @@ export async function completions(
   const current = words.at(-1) ?? '';
   const typed = parseTypedWords(program, words.slice(0, -1));
   const candidates = await candidatesFor(typed, current, source);
-  return candidates.filter(({ word }) => word.startsWith(current));
+  // A line break in a name would forge a candidate, and the shell prints candidates to the terminal.
+  return candidates.filter(({ word }) => word.startsWith(current) && printable(word) === word);
 }
 
 async function candidatesFor(typed: Typed, current: string, source: NameSource): Promise<readonly Candidate[]> {

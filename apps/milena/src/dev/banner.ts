@@ -1,4 +1,5 @@
 import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
+import { shellWord } from '@milena/model';
 import { DEMO_GROUPS, DEMO_TOPICS } from '../demo/demo-plan';
 import { MONITOR } from './dev-kinds';
 import { DEV_LINK } from './dev-options';
@@ -78,17 +79,17 @@ function demoText(): string {
 function whatToType(addresses: DevAddresses, { milena, demo, security }: BannerFacts): string[] {
   const { bootstrap, admin, http, zookeeper, registry } = addresses;
   const first = (addresses: string) => addresses.split(',')[0] ?? '';
-  const broker = first(bootstrap);
+  const broker = shellWord(first(bootstrap));
   // Even the default address is spelled out: without it, the user's profile or environment would select the cluster.
   const atBroker = ` -b ${broker}`;
   if (security !== undefined) {
     return [
-      `export MILENA_COMMAND_CONFIG=${security}/admin.properties`,
+      `export MILENA_COMMAND_CONFIG=${shellWord(security)}/admin.properties`,
       `${milena} user set alice${atBroker}`,
       `${milena} acl allow alice READ,WRITE topic 'shop.*'${atBroker}`,
       `${milena} acl why alice READ,DELETE topic shop.orders${atBroker}`,
-      `kcat -F ${security}/admin.kcat.conf -b ${broker} -L`,
-      `${milena} audit verify ${security}/broker-1.audit`,
+      `kcat -F ${shellWord(security)}/admin.kcat.conf -b ${broker} -L`,
+      `${milena} audit verify ${shellWord(security)}/broker-1.audit`,
     ];
   }
   return [
@@ -97,16 +98,16 @@ function whatToType(addresses: DevAddresses, { milena, demo, security }: BannerF
     `${milena} consume quickstart-events -o start -e${atBroker}`,
     ...(demo ? DEMO_GROUPS.map(({ groupId }) => `${milena} group describe ${groupId}${atBroker}`) : []),
     `kcat -b ${broker} -L`,
-    ...(admin === '' ? [] : [`grpcurl -plaintext ${first(admin)} list`]),
+    ...(admin === '' ? [] : [`grpcurl -plaintext ${shellWord(first(admin))} list`]),
     ...(http === '' ? [] : [curlLine(first(http))]),
-    ...(registry === '' ? [] : [`curl -s http://${first(registry)}/subjects`]),
-    ...(zookeeper === '' ? [] : [`zkCli.sh -server ${first(zookeeper)} ls /brokers/ids`]),
+    ...(registry === '' ? [] : [`curl -s ${shellWord(`http://${first(registry)}/subjects`)}`]),
+    ...(zookeeper === '' ? [] : [`zkCli.sh -server ${shellWord(first(zookeeper))} ls /brokers/ids`]),
     `${milena} quorum describe${atBroker}`,
   ];
 }
 
 function tieringCommands({ bootstrap }: DevAddresses, { milena }: BannerFacts): string[] {
-  const atBroker = ` -b ${bootstrap.split(',')[0] ?? ''}`;
+  const atBroker = ` -b ${shellWord(bootstrap.split(',')[0] ?? '')}`;
   return [
     `${milena} topic create archive --config remote.storage.enable=true --config local.retention.ms=1000${atBroker}`,
     `seq 1000 | ${milena} produce archive${atBroker}`,
@@ -116,10 +117,12 @@ function tieringCommands({ bootstrap }: DevAddresses, { milena }: BannerFacts): 
 }
 
 function mirrorCommands({ admin }: DevAddresses, { milena }: BannerFacts): string[] {
-  return ['describe', 'failover'].map((verb) => `${milena} mirror ${verb} ${DEV_LINK} --admin-server ${admin}`);
+  return ['describe', 'failover'].map(
+    (verb) => `${milena} mirror ${verb} ${DEV_LINK} --admin-server ${shellWord(admin)}`,
+  );
 }
 
 function curlLine(http: string): string {
   const url = `http://${http}/milena.admin.v1.TopicService/ListTopics`;
-  return `curl -s -H 'content-type: application/json' -d '{}' ${url}`;
+  return `curl -s -H 'content-type: application/json' -d '{}' ${shellWord(url)}`;
 }

@@ -1,6 +1,8 @@
+import { shellWord } from '@milena/model';
+
 /** Quotes an argv as a shell command line. */
 export function commandLine(argv: readonly string[]): string {
-  return argv.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)).join(' ');
+  return argv.map(shellWord).join(' ');
 }
 
 /** The `OTEL_*` variables, except the headers of the exporter, which usually hold a credential. */

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { CommandFailure } from '@milena/cli-runtime';
-import { endpointText, parseEndpoint, randomUuid } from '@milena/model';
+import { endpointText, parseEndpoint, randomUuid, shellWord } from '@milena/model';
 import { portProblem, reservePorts } from '@milena/platform-node';
 import { byGroup, DEV_KINDS, type DevKind } from './dev-kinds';
 import type { DevOptions } from './dev-options';
@@ -21,7 +21,7 @@ export async function layOutCluster(options: DevOptions): Promise<DevState> {
     const there = before.controllers.length;
     throw new CommandFailure(
       2,
-      `${options.data} contains a cluster with ${there} controllers, not ${options.controllers}: start it with --controllers ${there}, or use another --data directory`,
+      `${options.data} contains a cluster with ${there} controllers, not ${options.controllers}: start it with --controllers ${shellWord(there)}, or use another --data directory`,
     );
   }
   const nextPort = await portSource(options);

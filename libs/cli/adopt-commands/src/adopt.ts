@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { CommandFailure } from '@milena/cli-runtime';
+import { shellWord } from '@milena/model';
 import { DiskError, noMeter, noTracer, silentLogger, type Platform } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import type { AdoptOptions } from './adopt-options';
@@ -95,7 +96,7 @@ async function applyPlan(
     }
     for (const node of local) {
       await adoptNode(platform, plan, node);
-      const command = `milena server --config ${configPath(options.plan, node.nodeId)}`;
+      const command = `milena server --config ${shellWord(configPath(options.plan, node.nodeId))}`;
       process.stdout.write(`Node ${node.nodeId} is adopted. When all nodes are, start it with: ${command}\n`);
     }
   });

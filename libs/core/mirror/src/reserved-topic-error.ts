@@ -1,5 +1,5 @@
 import type { MetadataImage } from '@milena/metadata';
-import { failure } from '@milena/model';
+import { failure, shellWord } from '@milena/model';
 
 /**
  * The error for the first record of the schema registry's topic while a link is to replace that topic with a mirror:
@@ -15,6 +15,6 @@ export function reservedTopicError(image: MetadataImage, schemasTopic: string): 
   return failure(
     'POLICY_VIOLATION',
     `Topic '${schemasTopic}' is reserved for the schemas of mirror link '${link.name}'. Register schemas in the source ` +
-      `cluster, or run 'milena mirror update ${link.name} --no-schemas'.`,
+      `cluster, or run 'milena mirror update ${shellWord(link.name)} --no-schemas'.`,
   );
 }

@@ -1,5 +1,6 @@
 import { CommandFailure, dataText, type GatewayOptions } from '@milena/cli-runtime';
 import { allPages, messageJson, withGateway, type GatewayClient } from '@milena/cli-runtime/gateway';
+import { shellWord } from '@milena/model';
 import { BalancePlanSchema, BalanceService, PlannedMoveSchema, type BalancePlan } from '@milena/proto/admin/balance';
 import { awaitCompletion, followBalance, printBalance } from '../balancing/follow-balance';
 import { limitFields, type LimitOptions } from '../balancing/limit-options';
@@ -33,7 +34,7 @@ async function dryRun(gateway: GatewayClient, options: BalanceOptions): Promise<
   const plan = await newPlan(gateway);
   await printPlan(gateway, plan, options);
   if (options.output !== 'table' || plan.moveCount === 0) return;
-  const command = `milena cluster balance --execute --plan ${plan.name.slice(PLAN_PREFIX.length)}`;
+  const command = `milena cluster balance --execute --plan ${shellWord(plan.name.slice(PLAN_PREFIX.length))}`;
   process.stdout.write(`Nothing has changed yet. To execute this plan, run: ${command}\n`);
 }
 

@@ -10,7 +10,7 @@ import {
 import { checkConfigChanges, CONFIG_SOURCES, mayBeSecret } from '@milena/config-schema';
 import { describeConfigs, incrementalAlterConfigs, metadata } from '@milena/kafka-protocol';
 import { configResourceTypeOnWire } from '@milena/metadata';
-import { unknownGroupWarning } from '@milena/model';
+import { shellWord, unknownGroupWarning } from '@milena/model';
 import { groupMayExist } from '../group/group-may-exist';
 import { printWarnings } from '../print-warnings';
 import { configNode } from './config-node';
@@ -83,7 +83,7 @@ export async function getConfig(
   if (missing !== undefined) {
     throw new CommandFailure(
       3,
-      `${subject}: ${missing}: no such key; run milena config get ${subject} to see the keys`,
+      `${subject}: ${missing}: no such key; run milena config get ${shellWord(resource)} ${shellWord(name)} to see the keys`,
     );
   }
   await printRows(options.output, rows, COLUMNS);

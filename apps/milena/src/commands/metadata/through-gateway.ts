@@ -1,6 +1,7 @@
 import { timestampDate, timestampFromMs } from '@bufbuild/protobuf/wkt';
 import { dataText, printable, type GatewayOptions, type OutputFormat } from '@milena/cli-runtime';
 import { allPages, messageJson, withGateway } from '@milena/cli-runtime/gateway';
+import { shellWord } from '@milena/model';
 import { MetadataLogRecordSchema, MetadataService, type MetadataLogRecord } from '@milena/proto/admin/metadata';
 import { parsePoint } from './metadata-at';
 import type { TailOptions } from './metadata-tail';
@@ -78,7 +79,7 @@ export async function printExplanation(subject: string, options: GatewayOptions)
     gateway.client(MetadataService).getExplanation({ resource }, REPLAY),
   );
   if (truncated)
-    process.stderr.write(`milena: older records are omitted; see milena metadata dump --about ${subject}\n`);
+    process.stderr.write(`milena: older records are omitted; see milena metadata dump --about ${shellWord(subject)}\n`);
   const links = steps.flatMap(({ record, ...step }) => (record === undefined ? [] : [{ ...step, record }]));
   if (options.output !== 'table') {
     const data = links.map(({ record, cause, causeUnknown }) => ({ record: json(record), cause, causeUnknown }));

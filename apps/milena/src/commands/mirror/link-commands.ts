@@ -1,6 +1,7 @@
 import { equals, create } from '@bufbuild/protobuf';
 import { CommandFailure, dataText, idIn, type GatewayOptions } from '@milena/cli-runtime';
 import { messageJson, printMessage } from '@milena/cli-runtime/gateway';
+import { shellWord } from '@milena/model';
 import {
   CreateMirrorLinkResponseSchema,
   DeleteMirrorLinkResponseSchema,
@@ -49,7 +50,7 @@ function createdText(link: string, response: CreateMirrorLinkResponse, dryRun: b
     `${dryRun ? 'Would create' : 'Created'} link ${link} to cluster ${mirrorLink?.sourceClusterId}. It selects ${counted(count, 'topic')}.`,
     ...named.map((topic) => `  ${topic}`),
     ...(count > named.length ? [`  and ${count - named.length} more`] : []),
-    ...(dryRun ? [] : [`To see the lag, run: milena mirror describe ${link}`]),
+    ...(dryRun ? [] : [`To see the lag, run: milena mirror describe ${shellWord(link)}`]),
   ]);
 }
 

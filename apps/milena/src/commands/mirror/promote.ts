@@ -1,5 +1,6 @@
 import { durationFromMs } from '@bufbuild/protobuf/wkt';
 import { CommandFailure, idIn, printable } from '@milena/cli-runtime';
+import { shellWord } from '@milena/model';
 import { MirrorLink_State, MirrorTopic_State } from '@milena/proto/admin/mirror';
 import { followProgress } from '../balancing/follow-progress';
 import { printWarnings } from '../print-warnings';
@@ -28,7 +29,7 @@ interface PromoteOptions extends ScopeOptions {
 /** `milena mirror promote`. The cluster completes the promotion, so this command only starts it and watches it. */
 export async function promote(link: string, options: PromoteOptions): Promise<void> {
   const { idle, accept, dryRun } = options;
-  const target = [link, ...(options.topic ?? []).map((topic) => `--topic ${topic}`)].join(' ');
+  const target = [link, ...(options.topic ?? []).flatMap((topic) => ['--topic', topic])].map(shellWord).join(' ');
   const cancel = `to cancel it, run: milena mirror resume ${target}`;
   await withScope(link, options, async (scope) => {
     const { client, name, topics } = scope;

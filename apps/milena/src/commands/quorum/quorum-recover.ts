@@ -2,7 +2,7 @@ import { CommandFailure, printObject, printRows, type Column, type OutputFormat 
 import type { NodeConfig } from '@milena/config';
 import { encodeMetadataRecord, recoveredRecords, type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { Replay } from '@milena/metadata-history';
-import { endpointText, runAtOnce } from '@milena/model';
+import { endpointText, runAtOnce, shellWord } from '@milena/model';
 import { DiskError, type Disk, type Platform } from '@milena/platform';
 import {
   inspectedRecords,
@@ -117,7 +117,7 @@ async function recover(
   if (blockers.length > 0) throw new CommandFailure(1, `nothing was changed. ${blockers.join(' ')}`);
   const next = done
     ? 'the quorum is recovered. Start this controller.'
-    : `nothing was changed. To recover, add --yes-i-accept-data-loss ${clusterId}`;
+    : `nothing was changed. To recover, add --yes-i-accept-data-loss ${shellWord(clusterId)}`;
   process.stderr.write(`milena: ${next}\n`);
 }
 
@@ -159,7 +159,7 @@ function blockersOf(
     .flatMap(({ id, isMigratingZkBroker }) => (isMigratingZkBroker || known.has(id) ? [] : id));
   if (missing.length > 0) {
     blockers.push(
-      `A broker may have newer metadata, and no metadata log was given for brokers ${missing.join(', ')}. Add copies with --from. Only if their metadata logs are lost, add --lost-brokers ${[...lostBrokers, ...missing].join()}.`,
+      `A broker may have newer metadata, and no metadata log was given for brokers ${missing.join(', ')}. Add copies with --from. Only if their metadata logs are lost, add --lost-brokers ${shellWord([...lostBrokers, ...missing].join())}.`,
     );
   }
   if (abandoned.length > 0 && useNode === undefined) {

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { CommandFailure } from '@milena/cli-runtime';
-import { endpointText, PROCESS_ROLES, randomUuid, SERVICES, STATELESS_ROLES } from '@milena/model';
+import { endpointText, PROCESS_ROLES, randomUuid, SERVICES, shellWord, STATELESS_ROLES } from '@milena/model';
 import { formatStorage } from '@milena/raft-driver';
 import { SERVICE_ROLES } from '@milena/security';
 import { storagePlatform } from '../storage/storage-platform';
@@ -98,9 +98,9 @@ export async function initCommand(
   });
   output.write(`Cluster ${clusterId}. The password of admin, stored only in the two client files below: ${password}
 
-  milena server --config ${dir.path('server.properties')}
-  milena topic list --command-config ${dir.path('admin.properties')}
-  kcat -F ${dir.path('admin.kcat.conf')} -b ${host} -L
+  milena server --config ${shellWord(dir.path('server.properties'))}
+  milena topic list --command-config ${shellWord(dir.path('admin.properties'))}
+  kcat -F ${shellWord(dir.path('admin.kcat.conf'))} -b ${shellWord(host)} -L
 
 ${CA_ADVICE}`);
 }

@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { parseEndpoint } from '@milena/model';
+import { parseEndpoint, shellWord } from '@milena/model';
 import { CommandFailure } from '../command-failure';
 import { clientProperties } from '../kafka/client-security';
 import {
@@ -50,7 +50,7 @@ export function resolveConnection(flags: ConnectionFlags, environment: NodeJS.Pr
     const selected = address ?? addressInFile(commandConfig, target) ?? local;
     if (name === undefined || name === NO_PROFILE) return { ...selected, commandConfig };
     const reason = address === undefined ? 'a client properties file is given' : 'an address is given';
-    const warning = `ignoring MILENA_PROFILE because ${reason}; to use the profile, pass --profile ${name}`;
+    const warning = `ignoring MILENA_PROFILE because ${reason}; to use the profile, pass --profile ${shellWord(name)}`;
     return { ...selected, commandConfig, warning };
   }
 

@@ -1,5 +1,6 @@
 import type { ServerConfig } from '@milena/config-schema';
 import { isProtectedSchemasTopic, SCHEMAS_PROTECTED_KEY as PROTECTED_KEY, type MetadataImage } from '@milena/metadata';
+import { shellWord } from '@milena/model';
 import type { Failure } from '@milena/model';
 import { errorOf } from '../decision';
 
@@ -13,7 +14,7 @@ export function protectedTopicError(image: MetadataImage, name: string, action: 
   return errorOf(
     'POLICY_VIOLATION',
     `Cannot ${action} topic '${name}', because the schema registry could lose schemas and issue their ids again. ` +
-      `To do it anyway, first run 'milena config set topic ${name} ${PROTECTED_KEY}=false'.`,
+      `To do it anyway, first run 'milena config set topic ${shellWord(name)} ${PROTECTED_KEY}=false'.`,
   );
 }
 

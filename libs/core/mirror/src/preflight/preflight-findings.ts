@@ -1,4 +1,5 @@
 import { isReadOnlyMirror } from '@milena/metadata';
+import { shellWord } from '@milena/model';
 import { compileSelector } from '../compile-selector';
 import { linkTopics } from '../link-topics';
 import { compileLeftOut, compileTopicSelector } from '../sync/compile-topic-selector';
@@ -109,7 +110,7 @@ function linkFindings({ image, linkId, settings, schemasTopic, source }: Preflig
   const { aclsError, quotasError } = source;
   const findings: PreflightFinding[] = [];
   const stall = (code: Parameters<typeof finding>[0], problem: string, remedy: string, option: string): void => {
-    const without = `omit \`--${option}\`, or for an existing link run \`milena mirror update LINK --no-${option}\``;
+    const without = `omit \`--${option}\`, or for an existing link run \`milena mirror update LINK --no-${shellWord(option)}\``;
     findings.push(finding(code, `${problem}. A promotion would wait without end. ${remedy} ${without}.`));
   };
   if (aclsError?.code === 'SECURITY_DISABLED')

@@ -1,4 +1,5 @@
 import type { MachineBroker, NodeConfig } from '@milena/config';
+import { shellWord } from '@milena/model';
 import type { Platform } from '@milena/platform';
 import { formatStorage, ownMetaProperties } from '@milena/raft-driver';
 import { readStoredMembership } from './stored-membership';
@@ -68,6 +69,6 @@ function formatCommand(
     `metadata.log.dir=${metadataDir}`,
     'cordoned.log.dirs=',
   ];
-  const config = file === undefined ? '' : ` --config ${file}`;
-  return `milena storage format --cluster-id=${clusterId}${config} --set ${overrides.join(' --set ')}`;
+  const config = file === undefined ? '' : ` --config ${shellWord(file)}`;
+  return `milena storage format --cluster-id=${shellWord(clusterId)}${config} --set ${overrides.map(shellWord).join(' --set ')}`;
 }

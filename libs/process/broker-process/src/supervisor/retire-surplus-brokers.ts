@@ -1,5 +1,5 @@
 import { brokerSubdirectory } from '@milena/config';
-import { METADATA_PARTITION, parseTopicPartition } from '@milena/model';
+import { METADATA_PARTITION, parseTopicPartition, shellWord } from '@milena/model';
 import { DiskError, type Disk, type Platform } from '@milena/platform';
 import { brokerDirectories, readableEntries, type MachineDirectories } from './broker-directories';
 import { ExitError, INVALID_CONFIG_EXIT_CODE } from './exit-error';
@@ -60,6 +60,6 @@ function notDecommissionedError(nodeIds: readonly number[], { metadataDir }: Mac
   return new ExitError(
     INVALID_CONFIG_EXIT_CODE,
     `broker.count: this configuration does not run broker(s) ${nodeIds.join(', ')}, which are not decommissioned according to the metadata log in ${metadataDir}. ` +
-      `Start with the previous broker.count and broker.node.id.step, run \`milena broker decommission ${nodeIds.join(' ')} --wait\`, and then lower broker.count`,
+      `Start with the previous broker.count and broker.node.id.step, run \`milena broker decommission ${nodeIds.map(shellWord).join(' ')} --wait\`, and then lower broker.count`,
   );
 }

@@ -1,5 +1,5 @@
 import type { NodeConfig } from '@milena/config';
-import { PROCESS_ROLES } from '@milena/model';
+import { PROCESS_ROLES, shellWord } from '@milena/model';
 import { roleUri } from '@milena/security';
 
 /** The listener whose keystore a node uses to call other services; undefined if services do not use TLS. */
@@ -20,7 +20,7 @@ export function checkOwnRoles(config: NodeConfig, listener: string, uris: readon
   if (missing.length === 0) return;
   const keystore = config.security(listener).keys().text('ssl.keystore.location') || 'the configuration';
   const lacks = missing.map((role) => `the ${role} role (subject alternative name URI:${roleUri(role)})`).join(' and ');
-  const options = own.map((role) => `--role ${role}`).join(' ');
+  const options = own.map((role) => `--role ${shellWord(role)}`).join(' ');
   throw new Error(
     `the certificate in ${keystore} lacks ${lacks}; issue one with: milena certificate <directory> <name> ${options} --host <host> --force`,
   );

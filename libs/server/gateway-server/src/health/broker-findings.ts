@@ -8,8 +8,8 @@ interface BrokerCheck {
   readonly applies: (broker: BrokerRegistration, reports: BrokerReports, image: MetadataImage) => boolean;
   /** The rest of the sentence after `Broker 1`, and after `Brokers 1 and 2`. */
   readonly problem: readonly [singular: string, plural: string];
-  /** `target` is the argument of a command that selects the brokers: `ID` or `--machine ID`. */
-  readonly action: (target: string) => string;
+  /** `placeholder` is the argument of a command that selects the brokers: `ID` or `--machine ID`. */
+  readonly action: (placeholder: string) => string;
 }
 
 const CHECKS: readonly BrokerCheck[] = [
@@ -34,9 +34,9 @@ const CHECKS: readonly BrokerCheck[] = [
       'is fenced: it is down, starting, or cut off from the controllers.',
       'are fenced: they are down, starting, or cut off from the controllers.',
     ],
-    action: (target) =>
+    action: (placeholder) =>
       'Start each broker that is down. The /readyz page of a running broker shows what it waits for. ' +
-      `If a broker is gone for good, run \`milena broker decommission ${target}\`.`,
+      `If a broker is gone for good, run \`milena broker decommission ${placeholder}\`.`,
   },
   {
     code: 'BROKER_UNREACHABLE',
@@ -60,7 +60,8 @@ const CHECKS: readonly BrokerCheck[] = [
       'is in maintenance mode, so other brokers lead its partitions and a balance moves no replicas to it.',
       'are in maintenance mode, so other brokers lead their partitions and a balance moves no replicas to them.',
     ],
-    action: (target) => `When the work on a broker is done, run \`milena broker maintenance ${target} --off\`.`,
+    action: (placeholder) =>
+      `When the work on a broker is done, run \`milena broker maintenance ${placeholder} --off\`.`,
   },
 ];
 
@@ -69,9 +70,9 @@ export function brokerFindings(image: MetadataImage, reports: BrokerReports): re
   const found = CHECKS.flatMap(({ code, applies, problem, action }): readonly Finding[] => {
     const ids = image.brokers().flatMap((broker) => (applies(broker, reports, image) ? [broker.id] : []));
     if (ids.length === 0) return [];
-    const { subject, target } = subjectOf(image, ids);
+    const { subject, placeholder } = subjectOf(image, ids);
     const sentence = `${subject} ${agreeing(ids.length, ...problem)}`;
-    return [{ code, problem: sentence, action: action(target), resources: ids.map(brokerName) }];
+    return [{ code, problem: sentence, action: action(placeholder), resources: ids.map(brokerName) }];
   });
   return [
     ...(image.brokers().some(isActiveBroker) ? [] : [noActiveBroker(image)]),
@@ -85,18 +86,18 @@ export function brokerFindings(image: MetadataImage, reports: BrokerReports): re
 function subjectOf(
   image: MetadataImage,
   ids: readonly number[],
-): { readonly subject: string; readonly target: string } {
+): { readonly subject: string; readonly placeholder: string } {
   const affected = image.brokers().filter(({ id }) => ids.includes(id));
   const isComplete = (machine: string): boolean => {
     const brokers = image.brokers().filter(({ machineId }) => machineId === machine);
     return brokers.length > 1 && brokers.every((broker) => affected.includes(broker));
   };
   const machines = [...new Set(affected.flatMap(({ machineId }) => machineId ?? []))].filter(isComplete);
-  if (machines.length === 0) return { subject: named('Broker', ids), target: 'ID' };
+  if (machines.length === 0) return { subject: named('Broker', ids), placeholder: 'ID' };
   const otherIds = affected.filter(({ machineId = '' }) => !machines.includes(machineId)).map(({ id }) => id);
   const subject = `All brokers of ${named('machine', machines)}`;
   const others = otherIds.length === 0 ? '' : `, and ${named('broker', otherIds)},`;
-  return { subject: `${subject}${others}`, target: '--machine ID' };
+  return { subject: `${subject}${others}`, placeholder: '--machine ID' };
 }
 
 function noActiveBroker(image: MetadataImage): Finding {

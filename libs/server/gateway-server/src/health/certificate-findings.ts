@@ -1,6 +1,7 @@
 import { toJson } from '@bufbuild/protobuf';
 import { timestampFromMs, TimestampSchema } from '@bufbuild/protobuf/wkt';
 import { nodeName } from '@milena/admin-api';
+import { shellWord } from '@milena/model';
 import { agreeing, namedNodes, type Finding, type NodeReport } from './finding';
 
 const KINDS = [
@@ -10,7 +11,7 @@ const KINDS = [
     what: 'a TLS certificate',
     action: ({ roles }: NodeReport) =>
       'Issue a new certificate with the same hosts and roles, starting with that node: ' +
-      `\`milena certificate CA_DIRECTORY NAME --host HOST ${roles.map((role) => `--role ${role} `).join('')}--force\`. ` +
+      `\`milena certificate CA_DIRECTORY NAME --host HOST ${roles.map((role) => `--role ${shellWord(role)} `).join('')}--force\`. ` +
       "Replace the node's keystore file with it; no restart is needed.",
   },
   {

@@ -1,6 +1,7 @@
 import { brokerName, topicName } from '@milena/admin-api';
 import { sharedMachinePartitions } from '@milena/controller';
 import type { MetadataImage } from '@milena/metadata';
+import { shellWord } from '@milena/model';
 import { agreeing, named, partitionsOf, type Finding } from './finding';
 
 /** Describes the partitions that have several replicas on one machine, and the machines that claim several racks. */
@@ -13,13 +14,13 @@ function sharedMachineFindings(image: MetadataImage): readonly Finding[] {
   if (count === 0) return [];
   const topics = [...replicationFactors.keys()].sort();
   const tooWide = topics.filter((name) => (replicationFactors.get(name) ?? 0) > machineCount);
-  const topic = tooWide.length === 1 ? tooWide[0] : 'TOPIC';
+  const topic = (tooWide.length === 1 ? tooWide[0] : undefined) ?? 'TOPIC';
   const sentences = [
     tooWide.length < topics.length &&
       'Review the moves with `milena cluster balance`, then run `milena cluster balance --execute`.',
     tooWide.length > 0 &&
       `${named('Topic', tooWide)} ${agreeing(tooWide.length, 'has', 'have')} more replicas than the cluster has machines. ` +
-        `Add a machine and balance the cluster, or run \`milena topic set-replication-factor ${topic} ${machineCount} --wait\`.`,
+        `Add a machine and balance the cluster, or run \`milena topic set-replication-factor ${shellWord(topic)} ${machineCount} --wait\`.`,
   ];
   return [
     {

@@ -1,5 +1,6 @@
 import { nodeName, topicName } from '@milena/admin-api';
 import type { MetadataImage } from '@milena/metadata';
+import { shellWord } from '@milena/model';
 import type { RegistryInstance } from '@milena/schema-registry-client';
 import { agreeing, named, type Finding } from './finding';
 
@@ -22,7 +23,7 @@ function missingFindings(image: MetadataImage): readonly Finding[] {
     .filter(validates)
     .sort();
   if (topics.length === 0) return [];
-  const topic = topics.length === 1 ? topics[0] : 'TOPIC';
+  const topic = (topics.length === 1 ? topics[0] : undefined) ?? 'TOPIC';
   return [
     {
       code: 'NO_SCHEMA_REGISTRY',
@@ -31,7 +32,7 @@ function missingFindings(image: MetadataImage): readonly Finding[] {
         'runs. A leader rejects every record whose schema id it has not cached.',
       action:
         'Start a node with `process.roles=registry`, or end the validation with ' +
-        `\`milena config set topic ${topic} ${VALIDATION_KEYS.map((key) => `${key}=false`).join(' ')}\`.`,
+        `\`milena config set topic ${shellWord(topic)} ${VALIDATION_KEYS.map((key) => shellWord(`${key}=false`)).join(' ')}\`.`,
       resources: topics.map(topicName),
     },
   ];
@@ -68,7 +69,7 @@ function unsafeFindings(instances: readonly RegistryInstance[]): readonly Findin
       code: 'SCHEMAS_TOPIC_UNSAFE',
       problem: `No schema can be registered. ${unsafeReason}`,
       action:
-        `Run \`milena config set topic ${topic} cleanup.policy=compact unclean.leader.election.enable=false\`. ` +
+        `Run \`milena config set topic ${shellWord(topic)} cleanup.policy=compact unclean.leader.election.enable=false\`. ` +
         'If the topic has several partitions, set `schema.registry.topic` to another topic, and import the schemas.',
       resources: [topicName(topic)],
     },
@@ -82,7 +83,7 @@ function unprotectedFindings(instances: readonly RegistryInstance[]): readonly F
     {
       code: 'SCHEMAS_TOPIC_UNSAFE',
       problem: `Topic ${topic} is not protected from deletion, because the schema registry lacks ALTER_CONFIGS on it.`,
-      action: `Run \`milena config set topic ${topic} schema.registry.topic.protected=true cleanup.policy=compact\`.`,
+      action: `Run \`milena config set topic ${shellWord(topic)} schema.registry.topic.protected=true cleanup.policy=compact\`.`,
       resources: [topicName(topic)],
     },
   ];

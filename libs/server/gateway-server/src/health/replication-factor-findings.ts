@@ -8,6 +8,7 @@ import {
   type MetadataImage,
   type TopicImage,
 } from '@milena/metadata';
+import { shellWord } from '@milena/model';
 import type { RegistryInstance } from '@milena/schema-registry-client';
 import { agreeing, named, type BrokerReports, type Finding, type NodeReport } from './finding';
 
@@ -60,17 +61,17 @@ function singleReplicaFindings(
 ): readonly Finding[] {
   if (topics.length === 0 || machineCount < 2) return [];
   const factor = Math.min(RECOMMENDED_FACTOR, machineCount);
-  const topic = topics.length === 1 ? topics[0] : 'TOPIC';
+  const topic = (topics.length === 1 ? topics[0] : undefined) ?? 'TOPIC';
   const isDefault = nodes
     .flatMap(({ replicationSettings }) => replicationSettings)
     .some(({ key, value }) => key === 'default.replication.factor' && value === '1');
   // The dry run warns if producers would be rejected during the copy, as they are with min.insync.replicas=2.
-  const command = `milena topic set-replication-factor ${topic} ${factor}`;
+  const command = `milena topic set-replication-factor ${shellWord(topic)} ${factor}`;
   const sentences = [
     `${agreeing(topics.length, 'Check', 'For each topic, check')} the warnings of \`${command} --dry-run\`, then run \`${command} --wait\`.`,
     isDefault && `For new topics, set \`default.replication.factor=${factor}\` on all controllers and brokers.`,
     !topics.every(isInternalTopic) &&
-      `If one copy is intended, state that with \`milena config set topic ${topic} min.insync.replicas=1\`.`,
+      `If one copy is intended, state that with \`milena config set topic ${shellWord(topic)} min.insync.replicas=1\`.`,
   ];
   return [
     {
@@ -115,7 +116,7 @@ function internalTopicFindings(image: MetadataImage, factors: readonly Configure
       {
         code: 'INTERNAL_TOPIC_REPLICATION',
         problem: `Topic ${name} has replication factor ${actual}, but ${key} is ${configured}.`,
-        action: `Run \`milena topic set-replication-factor ${name} ${possible} --wait\`.`,
+        action: `Run \`milena topic set-replication-factor ${shellWord(name)} ${shellWord(possible)} --wait\`.`,
         resources: [topicName(name)],
       },
     ];

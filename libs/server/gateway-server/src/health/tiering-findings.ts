@@ -1,7 +1,7 @@
 import { brokerName, topicName } from '@milena/admin-api';
 import type { Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
-import { sizeText } from '@milena/model';
+import { shellWord, sizeText } from '@milena/model';
 import { BrokerTiering_State as State } from '@milena/proto/admin/tiered_storage';
 import type { PartitionSummary } from '@milena/proto/broker/remote_storage';
 import type { StorageReport } from '../tiering/tiered-storage';
@@ -175,7 +175,7 @@ function retainedFindings(reports: readonly StorageReport[]): readonly Finding[]
     {
       code: 'REMOTE_LOG_RETAINED',
       problem: `Tiering is turned off for ${partitionsOf(logs.length, topics)}, but the remote log stays and compaction waits, because a replica is or was down, or lacks records that another one had.`,
-      action: `Start all replicas, and let retention delete those records. To give up the ${endOffset - startOffset} offsets of ${topic}-${partition} now, run \`milena topic delete-records ${topic} --partition ${partition} --before-offset ${endOffset}\`.`,
+      action: `Start all replicas, and let retention delete those records. To give up the ${endOffset - startOffset} offsets of ${topic}-${partition} now, run \`milena topic delete-records ${shellWord(topic)} --partition ${partition} --before-offset ${endOffset}\`.`,
       resources: topics.map(topicName),
     },
   ];

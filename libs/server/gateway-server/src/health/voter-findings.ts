@@ -1,6 +1,6 @@
 import { nodeName } from '@milena/admin-api';
 import type { MetadataImage } from '@milena/metadata';
-import { endpointText } from '@milena/model';
+import { endpointText, shellWord } from '@milena/model';
 import type { DescribeQuorumResponse, ReplicaProgress } from '@milena/raft';
 import { agreeing, named, type Finding, type NodeReport } from './finding';
 
@@ -60,7 +60,7 @@ function observerFindings(observers: readonly ReplicaProgress[], voterIds: reado
   if (id === undefined) return [];
   // A command that connects to a broker cannot find out the endpoint.
   const endpoint = observers.find(({ replica }) => replica.id === id)?.endpoint;
-  const target = `${id} --endpoint ${endpoint === undefined ? 'HOST:PORT' : endpointText(endpoint)}`;
+  const target = `${shellWord(id)} --endpoint ${endpoint === undefined ? 'HOST:PORT' : shellWord(endpointText(endpoint))}`;
   const remedy = voterIds.includes(id)
     ? `Controller ${id} has a new disk, and the quorum still expects the old one: run \`milena quorum replace-controller ${target}\`.`
     : `Run \`milena quorum add-controller ${target}\`, or stop the controller if it was removed on purpose.`;

@@ -1,7 +1,7 @@
 import { listItems } from '@milena/config-schema';
 import { isReadOnlyMirror } from '@milena/metadata';
 import type { LinkTopic } from '@milena/mirror';
-import { success, type Result } from '@milena/model';
+import { shellWord, success, type Result } from '@milena/model';
 import { readMirrorStatuses } from '../read-mirror-statuses';
 import type { LocalRound } from './round';
 
@@ -16,7 +16,7 @@ export async function checkTombstones(round: LocalRound, topics: readonly LinkTo
     const { id, name, partitionCount } = topic;
     const partitions = [...round.image().mirrorPartitions(id)];
     if (topic.mirror.state !== 'failed' && partitions.some(([, { stop }]) => stop?.reason === 'tombstones-expired')) {
-      const message = `Topic '${name}' has stopped partitions, which may have missed tombstones. If the source still works, run \`milena topic delete ${name}\`; the link then copies the topic again. To accept deleted keys and aborted records instead, run \`milena mirror resume ${round.link.name} --topic ${name} --accept-missed-tombstones\`.`;
+      const message = `Topic '${name}' has stopped partitions, which may have missed tombstones. If the source still works, run \`milena topic delete ${shellWord(name)}\`; the link then copies the topic again. To accept deleted keys and aborted records instead, run \`milena mirror resume ${shellWord(round.link.name)} --topic ${shellWord(name)} --accept-missed-tombstones\`.`;
       round.warn({ kind: 'tombstones-at-risk', topic: name, message });
       continue;
     }

@@ -1,6 +1,6 @@
 import { crc32c, MalformedInput } from '@milena/bytes';
 import { replaceFile } from '@milena/log-store';
-import { isUuid, METADATA_PARTITION, topicPartitionName, type Uuid } from '@milena/model';
+import { isUuid, METADATA_PARTITION, shellWord, topicPartitionName, type Uuid } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import { readBoundedFile } from './read-bounded-file';
 
@@ -146,7 +146,7 @@ export function ownMetaProperties(
   const found = readMetaProperties(disk, logDir);
   if (found === undefined) {
     checkNoOrphanedLog(disk, logDir);
-    const command = `milena storage format --cluster-id <id> --config ${own.configFile ?? '<file>'}`;
+    const command = `milena storage format --cluster-id <id> --config ${own.configFile === undefined ? '<file>' : shellWord(own.configFile)}`;
     throw new UnusableLogDirectory(`log directory ${logDir} is not formatted; run ${command}`);
   }
   checkMetaProperties(logDir, found, own);

@@ -1,4 +1,4 @@
-import { idsText, PROCESS_ROLES } from '@milena/model';
+import { idsText, PROCESS_ROLES, shellWord } from '@milena/model';
 import { nodeLabel, processesNamed, stableName, type ClusterView, type RunningNode } from './cluster-view';
 
 /** Either the value that a step waits for, or why the step must wait. */
@@ -25,7 +25,7 @@ export function selectNodes(view: ClusterView, { role, exclude }: NodeSelection)
   const silent = [...new Set(view.memberIds)].filter((id) => !known.has(id));
   if (silent.length > 0) {
     const [verb, pronoun] = silent.length === 1 ? ['does', 'it'] : ['do', 'them'];
-    const remedy = `start ${pronoun}, or omit ${pronoun} with --exclude ${silent.join(' ')}`;
+    const remedy = `start ${pronoun}, or omit ${pronoun} with --exclude ${silent.map(shellWord).join(' ')}`;
     return { waitsFor: `${idsText('node', silent)} ${verb} not respond; ${remedy}` };
   }
   const isSelected = ({ nodeIds, roles }: RunningNode) =>

@@ -1,0 +1,49 @@
+import { shellWord } from '@milena/model';
+
+/** A command line up to the cursor. Unlike zsh and fish, bash leaves all quoting to the completion function. */
+export interface BashLine {
+  /** The words after the program's name, without their quoting. The last one is at the cursor, and may be empty. */
+  readonly words: readonly string[];
+  /** Returns the text to type at the cursor so that the last word becomes `word`; undefined if there is none. */
+  readonly restOf: (word: string) => string | undefined;
+}
+
+const WORD = /(?:'[^']*'?|"(?:\\[^]|[^"])*"?|\\[^]?|[^\s'"\\])+/g;
+const PART = /'(?<single>[^']*)(?<singleEnd>'?)|"(?<double>(?:\\[^]|[^"])*)(?<doubleEnd>"?)|\\(?<escaped>[^])|[^]/g;
+const SPECIAL_UNQUOTED = /[$`\\!;&|<>(){}[\]*?~]/;
+const SPECIAL_IN_DOUBLE_QUOTES = /[$`\\!"]/;
+
+/** Parses `line`, which is `COMP_LINE` up to `COMP_POINT`. */
+export function parseBashLine(line: string): BashLine {
+  const matches = [...line.matchAll(WORD)];
+  const last = matches.at(-1);
+  const typed = matches.map(([text]) => text);
+  if (last === undefined || last.index + last[0].length < line.length) typed.push('');
+  const { value, openQuote, isLiteral } = parseWord(typed.at(-1) ?? '');
+  return {
+    words: typed.slice(1).map((text) => parseWord(text).value),
+    restOf(word) {
+      const rest = word.slice(value.length);
+      if (!isLiteral) return undefined;
+      if (openQuote === undefined) return rest === '' ? '' : shellWord(rest);
+      // Readline closes the open quote, and merges quotes at the ends of a candidate with it.
+      return (openQuote === "'" ? /'/ : SPECIAL_IN_DOUBLE_QUOTES).test(rest) ? undefined : rest;
+    },
+  };
+}
+
+/** `isLiteral` is false if bash would expand a part of the word, which could then extend into a completion. */
+function parseWord(text: string) {
+  let value = '';
+  let openQuote: "'" | '"' | undefined;
+  let isLiteral = true;
+  for (const { 0: part, groups: { single, singleEnd, double, doubleEnd, escaped } = {} } of text.matchAll(PART)) {
+    const quoted = single ?? double?.replace(/\\([$`"\\])/g, '$1') ?? escaped;
+    value += quoted ?? part;
+    if (singleEnd === '') openQuote = "'";
+    if (doubleEnd === '') openQuote = '"';
+    if (quoted === undefined && SPECIAL_UNQUOTED.test(part)) isLiteral = false;
+    if (SPECIAL_IN_DOUBLE_QUOTES.test(double ?? '')) isLiteral = false;
+  }
+  return { value, openQuote, isLiteral };
+}
