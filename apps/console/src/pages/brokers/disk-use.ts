@@ -13,9 +13,10 @@ export function usedFraction({ totalBytes, freeBytes }: LogDirectory): number | 
 export function diskUse(directories: readonly LogDirectory[]) {
   if (directories.length === 0) return undefined;
   const fractions = directories.flatMap((directory) => usedFraction(directory) ?? []);
+  const isAnyOffline = directories.some(({ offline }) => offline);
   return {
-    sizeBytes: directories.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0n),
+    sizeBytes: isAnyOffline ? undefined : directories.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0n),
     usedFraction: fractions.length === 0 ? undefined : Math.max(...fractions),
-    isAnyOffline: directories.some(({ offline }) => offline),
+    isAnyOffline,
   };
 }

@@ -46,9 +46,13 @@ export function TieredStorageView(): ReactNode {
               items={{
                 'Tiered topics': formatCount(topicCount),
                 'In the store': formatBytes(remoteBytes),
-                'Upload lag': formatBytes(brokers.reduce((sum, { uploadLagBytes }) => sum + uploadLagBytes, 0n)),
+                'Upload lag': formatBytes(
+                  unreachable.length > 0
+                    ? undefined
+                    : brokers.reduce((sum, { uploadLagBytes }) => sum + uploadLagBytes, 0n),
+                ),
                 'Deleted topics with objects': formatCount(deletedTopicCount),
-                Unexplained: formatBytes(unexplainedBytes),
+                Unexplained: formatBytes(unreachable.length > 0 ? undefined : unexplainedBytes),
               }}
             />
             <UnreachableNotice names={unreachable} />

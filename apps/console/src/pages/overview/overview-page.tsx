@@ -13,6 +13,7 @@ import { useClusterHealth } from '../../cluster/use-cluster-health';
 import { formatBytes, formatCount, UNKNOWN } from '../../format/numbers';
 import { Stats } from '../../ui/facts';
 import { Page } from '../../ui/page';
+import { diskUse } from '../brokers/disk-use';
 import { QueryView } from '../../ui/query-view';
 import { BusiestTopics } from './busiest-topics';
 import { HealthReport } from './health-report';
@@ -83,9 +84,7 @@ function KeyFigures({ cluster, health, status }: KeyFiguresProps): ReactNode {
         ),
         Partitions: formatCount(cluster?.partitionCount),
         'Under-replicated': formatCount(cluster && health?.underReplicatedPartitionCount),
-        'Size on disk': formatBytes(
-          isSizeKnown ? disks.logDirectories.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0n) : undefined,
-        ),
+        'Size on disk': formatBytes(isSizeKnown ? diskUse(disks.logDirectories)?.sizeBytes : undefined),
       }}
     />
   );

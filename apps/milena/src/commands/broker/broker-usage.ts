@@ -27,8 +27,8 @@ export async function listLogDirectories(brokerId: number | undefined, options: 
     { heading: 'BROKER', cell: (directory) => directory.brokerId },
     { heading: 'PATH', cell: ({ path }) => path },
     { heading: 'STATE', cell: (directory) => STATES.find((state) => directory[state]) ?? 'online' },
-    { heading: 'REPLICAS', cell: ({ replicaCount }) => replicaCount },
-    { heading: 'SIZE', cell: ({ sizeBytes }) => sizeCell(sizeBytes) },
+    { heading: 'REPLICAS', cell: ({ offline, replicaCount }) => (offline ? '-' : replicaCount) },
+    { heading: 'SIZE', cell: ({ offline, sizeBytes }) => sizeCell(offline ? undefined : sizeBytes) },
     { heading: 'FREE', cell: ({ freeBytes }) => sizeCell(freeBytes) },
     { heading: 'TOTAL', cell: ({ totalBytes }) => sizeCell(totalBytes) },
   ]);

@@ -14,8 +14,8 @@ const FIELDS: ListFields<OfBroker<Plain<LogDirectory>>> = {
   cordoned: { type: 'boolean', of: ({ cordoned }) => cordoned },
   total_bytes: { type: 'number', of: ({ totalBytes }) => totalBytes },
   free_bytes: { type: 'number', of: ({ freeBytes }) => freeBytes },
-  size_bytes: { type: 'number', of: ({ sizeBytes }) => sizeBytes },
-  replica_count: { type: 'number', of: ({ replicaCount }) => replicaCount },
+  size_bytes: { type: 'number', of: ({ offline, sizeBytes }) => (offline ? undefined : sizeBytes) },
+  replica_count: { type: 'number', of: ({ offline, replicaCount }) => (offline ? undefined : replicaCount) },
 };
 
 /** Lists the log directories of one broker or, for `brokers/-`, of all brokers that respond. */
