@@ -38,11 +38,9 @@ const phases = (request: string) =>
     ]),
   );
 
-// kafka_consumergroup_lag lacks the partitions of which the coordinator has no replica, so the lag is computed here.
-// `max` removes the duplicate series that exist for one scrape after a leader or a coordinator has moved.
-const highWatermark = `max by (job, topic, partition) (${select('kafka_topic_partition_current_offset', TOPIC)})`;
 const committed = select('kafka_consumergroup_current_offset', GROUP, TOPIC);
-const lag = `clamp_min(${highWatermark} - on (job, topic, partition) group_right () max by (job, consumergroup, topic, partition) (${committed}), 0)`;
+// `max` removes the duplicate series that exist for one scrape after a coordinator has moved.
+const lag = `max by (job, consumergroup, topic, partition) (${select('kafka_consumergroup_lag', GROUP, TOPIC)})`;
 
 const topicVariable = { name: 'topic', metric: 'kafka_topic_partitions', label: 'topic' };
 

@@ -51,6 +51,14 @@ it('rejects the dry run of an offset reset only if the group has a member', asyn
   for (const groupId of ['billing', 'new']) expect(await json(() => reset(groupId, true))).toHaveLength(2);
 });
 
+it('describes the partitions in which a group has not committed', async () => {
+  const target = { groupId: 'partial', topic: 'orders', partitions: ['0'] };
+  await json(() => resetOffsets(target, { ...options, to: 'start', dryRun: false }));
+  expect(await json(() => describeGroupsCommand(['partial'], options))).toMatchObject([
+    { lag: 0, offsets: [{ committed: 0 }, { partition: 1, committed: null, lag: 0 }] },
+  ]);
+});
+
 describe('while a broker is down', () => {
   beforeAll(() => cluster.stopLast());
 

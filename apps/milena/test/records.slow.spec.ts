@@ -67,7 +67,9 @@ describe('records and groups from the command line', () => {
     const deletion = ['orders', '-p', '0', '--before-offset', '3', '--admin-server', ready.admin];
     expect(await run('milena', 'topic', 'delete-records', ...deletion)).toMatchObject({ code: 0 });
     const described = await run('milena', 'group', 'describe', 'billing', '-o', 'json', ...address);
-    expect(JSON.parse(described.stdout)).toMatchObject([{ lag: 2, offsets: [{ committed: 1, end: 5, lag: 2 }] }]);
+    expect(JSON.parse(described.stdout)).toMatchObject([
+      { lag: 2, offsets: [{ committed: 1, end: 5, lag: 2, missed: 2 }] },
+    ]);
     expect(await dev.stop()).toBe(0);
   });
 

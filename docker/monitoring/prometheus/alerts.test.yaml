@@ -224,16 +224,26 @@ tests:
   - name: MilenaConsumerLag
     interval: 1m
     input_series:
-      - series: kafka_topic_partition_current_offset{job="milena-bad",topic="t",partition="0"}
+      - series: kafka_consumergroup_lag{job="milena-bad",consumergroup="g",topic="t",partition="0"}
         values: 20000+1000x60
-      - series: kafka_topic_partition_current_offset{job="milena-good",topic="t",partition="0"}
-        values: 20000+1000x60
-      - series: kafka_consumergroup_current_offset{job="milena-bad",consumergroup="g",topic="t",partition="0"}
-        values: 0x60
-      - series: kafka_consumergroup_current_offset{job="milena-good",consumergroup="g",topic="t",partition="0"}
-        values: 19000+1000x60
+      - series: kafka_consumergroup_lag{job="milena-bad",consumergroup="g",topic="t",partition="1"}
+        values: NaNx60
+      - series: kafka_consumergroup_lag{job="milena-good",consumergroup="g",topic="t",partition="0"}
+        values: 1000x60
     promql_expr_test:
       - expr: group by (job) (ALERTS{alertname="MilenaConsumerLag",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: *only-bad
+
+  - name: MilenaConsumerMissedRecords
+    interval: 1m
+    input_series:
+      - series: milena_consumergroup_missed_records{job="milena-bad",consumergroup="g",topic="t"}
+        values: 0x20 500x40
+      - series: milena_consumergroup_missed_records{job="milena-good",consumergroup="g",topic="t"}
+        values: 0x20 1x40
+    promql_expr_test:
+      - expr: group by (job) (ALERTS{alertname="MilenaConsumerMissedRecords",alertstate="firing"})
         eval_time: 30m
         exp_samples: *only-bad
 

@@ -139,18 +139,23 @@ groups:
           summary: '{{ $labels.instance }} responds to {{ $labels.request }} with {{ $labels.error }}.'
           runbook_url: docs/operate/troubleshooting.md#kafka-client-errors
 
-      # kafka_consumergroup_lag lacks the partitions of which the coordinator has no replica.
+      # `>= 0` drops the partitions whose lag is unknown (NaN), so that they do not hide the lag of the others.
       - alert: MilenaConsumerLag
-        expr: |
-          sum by (job, consumergroup, topic) (
-            max by (job, topic, partition) (kafka_topic_partition_current_offset)
-            - on (job, topic, partition) group_right ()
-            max by (job, consumergroup, topic, partition) (kafka_consumergroup_current_offset >= 0)
-          ) > 10000
+        expr: sum by (job, consumergroup, topic) (kafka_consumergroup_lag >= 0) > 10000
         for: 15m
         labels: { severity: warning }
         annotations:
           summary: 'Group {{ $labels.consumergroup }} is {{ $value }} records behind on {{ $labels.topic }}.'
+          runbook_url: docs/operate/troubleshooting.md#consumer-lag-grows
+
+      # A single offset may be a transaction marker, which many consumers never commit.
+      - alert: MilenaConsumerMissedRecords
+        expr: |
+          milena_consumergroup_missed_records > 1
+          and milena_consumergroup_missed_records > min_over_time(milena_consumergroup_missed_records[1h])
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} records of {{ $labels.topic }} were deleted before group {{ $labels.consumergroup }} read them.'
           runbook_url: docs/operate/troubleshooting.md#consumer-lag-grows
 
       # The default transaction.max.timeout.ms plus five minutes.

@@ -333,7 +333,7 @@ async function groups(call: AdminCall, cluster: Cluster, topic: string, group: s
     }
     await call('GroupService/DeleteGroupOffsets', { ...of, partitionIndexes: [0, 2] });
     expect(
-      `${(await committed()).map(({ partitionIndex }) => partitionIndex)}` === '1',
+      `${(await committed()).flatMap((each) => (each.committedOffset ? [each.partitionIndex] : []))}` === '1',
       'DeleteGroupOffsets left others',
     );
     await call('GroupService/DeleteGroup', { name, validateOnly: true });

@@ -139,3 +139,16 @@ describe('MetricRegistry', () => {
     expect(text).not.toContain('nodejs_eventloop_utilization');
   });
 });
+
+it('waits for the refresh of a metric only if the metric is requested', async () => {
+  const registry = new MetricRegistry(() => 0);
+  let value = 0;
+  registry.gauge('other', 'Needs no refresh.', () => 7);
+  registry.gauge('queried', 'Comes from another node.', () => value);
+  registry.beforeScrape(['queried'], () =>
+    new Promise<void>((resolve) => setImmediate(resolve)).then(() => void (value += 1)),
+  );
+  const render = createMetricsPage(registry);
+  await render(['other']);
+  expect((await render(['queried'])).families.join()).toContain('\nqueried 1\n');
+});

@@ -9,6 +9,7 @@ const NO_LABELS: MetricLabels = {};
 /** The metrics of one node. Recording a value costs one addition; all other work happens at scrape time. */
 export class MetricRegistry implements Meter {
   readonly #families = new Map<string, MetricFamily>();
+  readonly #refreshers: { readonly names: readonly string[]; readonly refresh: () => Promise<void> }[] = [];
 
   constructor(private readonly nowMs: () => number) {}
 
@@ -30,6 +31,15 @@ export class MetricRegistry implements Meter {
 
   total(name: string, help: string, read: ReadMetric): void {
     this.#family(name, help, 'counter').addCallback(read);
+  }
+
+  beforeScrape(names: readonly string[], refresh: () => Promise<void>): void {
+    this.#refreshers.push({ names, refresh });
+  }
+
+  /** Runs the `beforeScrape` callbacks of the wanted metrics. */
+  async refresh(isWanted: (name: string) => boolean): Promise<void> {
+    await Promise.all(this.#refreshers.filter(({ names }) => names.some(isWanted)).map(({ refresh }) => refresh()));
   }
 
   /** Every metric, in the order of first registration. */

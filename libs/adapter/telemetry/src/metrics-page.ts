@@ -57,6 +57,7 @@ export function createMetricsPage(registry: MetricRegistry): RenderMetrics {
     const ofProcess = await (loading ??= loadProcessMetrics());
     const wanted = new Set(names);
     const isWanted = ({ name }: { readonly name: string }): boolean => wanted.size === 0 || wanted.has(name);
+    await registry.refresh((name) => isWanted({ name }));
     const texts: string[] = [];
     for (const { name } of ofProcess.getMetricsAsArray().filter(isWanted))
       texts.push(await ofProcess.getSingleMetricAsString(name));

@@ -1,3 +1,4 @@
+export { hasCurrentOffsets } from './admin/has-current-offsets';
 export type { Rpc } from './rpc';
 export type { Plain } from './admin/plain';
 export {

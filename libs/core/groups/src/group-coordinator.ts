@@ -1,4 +1,4 @@
-import type { GroupsImage, Partitions } from '@milena/group-metadata';
+import { sourcesOf, type GroupsImage, type Partitions } from '@milena/group-metadata';
 import { groupWriteError, type ErrorName } from '@milena/model';
 import type { Logger } from '@milena/platform';
 import { namesProtocol, type ClassicGroup } from './classic-groups/classic-group';
@@ -296,6 +296,21 @@ export class GroupCoordinator {
     if (group === undefined) return unknownGroup(groupId);
     this.#groups.releaseIfVacant(group);
     return describeGroup(group);
+  }
+
+  /**
+   * Returns the topics that a group of any type subscribes to, or undefined if the group does not exist. A streams group
+   * retains its topology, and so its topics, while it has no members.
+   */
+  subscribedTopics(groupId: string): Iterable<string> | undefined {
+    const { consumer, share, streams } = this.#context.image().group(groupId) ?? {};
+    if (consumer !== undefined) return subscribedNames(consumer);
+    if (share !== undefined) return [...share.members.values()].flatMap(({ topicNames }) => topicNames);
+    if (streams !== undefined) return streams.topology?.subtopologies.flatMap((each) => [...sourcesOf(each)]) ?? [];
+    const group = this.#groups.find(groupId);
+    if (group === undefined) return undefined;
+    this.#groups.releaseIfVacant(group);
+    return group.subscribedTopics ?? [];
   }
 
   /** Describes a streams group from the committed image. */

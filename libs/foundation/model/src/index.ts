@@ -41,14 +41,15 @@ export { endpointText, isLoopbackHost, parseEndpoint, parseReachableEndpoint, ty
 export { exponentialBackoffMs, type Backoff } from './exponential-backoff';
 export { TokenBucket, type TokenRate } from './token-bucket';
 export {
-  clampCommittedOffset,
-  clampOffset,
   consumerLag,
+  lagByTopic,
+  missedRecords,
   partitionLag,
   totalLag,
+  uncommittedPartitions,
   type GroupPosition,
-  type ReadableOffsets,
-} from './group-offsets';
+} from './group-lag';
+export { clampCommittedOffset, clampOffset, type ReadableOffsets } from './group-offsets';
 export { checkOffsetReached, outOfRangeWarnings, type RequestedOffset } from './reset-offsets';
 export { runAtOnce, runFirstStep, type Steps } from './steps';
 export { KeyCounts } from './key-counts';

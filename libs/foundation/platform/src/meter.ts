@@ -41,6 +41,8 @@ export interface Meter {
   gauge(name: string, help: string, read: ReadMetric): void;
   /** Registers a counter whose value is maintained elsewhere and read at each scrape. */
   total(name: string, help: string, read: ReadMetric): void;
+  /** Makes a scrape of any of these metrics first wait for `refresh`, which must limit its own duration. */
+  beforeScrape(names: readonly string[], refresh: () => Promise<void>): void;
 }
 
 const noCounter: Counter = { add() {} };
@@ -53,4 +55,5 @@ export const noMeter: Meter = {
   quantiles: () => noDistribution,
   gauge() {},
   total() {},
+  beforeScrape() {},
 };

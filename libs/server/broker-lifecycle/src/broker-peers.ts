@@ -23,7 +23,8 @@ export class BrokerPeers {
 
   constructor(
     private readonly options: BrokerPeersOptions,
-    purpose: 'transactions' | 'share groups' | 'restart check' | 'repair' | 'backup' | 'mirror' | 'handover',
+    purpose:
+      'transactions' | 'share groups' | 'restart check' | 'repair' | 'backup' | 'mirror' | 'handover' | 'group lag',
   ) {
     const { connector } = options;
     this.#channels = createChannelCache({ connector, purpose, maxConnections: CONNECTIONS_MAX });

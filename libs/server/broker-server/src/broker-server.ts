@@ -46,6 +46,7 @@ import { RegistryChannel, SubjectIdCache } from '@milena/schema-registry-client'
 import { createBrokerShares, serveDeadLetters, serveShareStates, type BrokerShares } from '@milena/share-coordinator';
 import { addOrVerifyPartitions, serveTransactions, TransactionCoordinators } from '@milena/transaction-coordinator';
 import { serveBrokerAdmin } from './admin/broker-admin-service';
+import { GroupLagMetrics } from './admin/group-lag-metrics';
 import { serveBrokerBackup } from './admin/broker-backup-service';
 import { serveBrokerRecords } from './admin/broker-record-service';
 import { serveMirrorCoordinator } from './admin/mirror-coordinator-service';
@@ -214,6 +215,7 @@ export class BrokerServer {
       this.context.groups,
       this.#transactions,
       this.#shares,
+      new GroupLagMetrics(this.context, this.options.connector),
       this.backup,
       this.mirrorCoordinator,
     ];

@@ -9,5 +9,6 @@ export {
 } from '@milena/kafka-apis';
 export type { SourceAccess } from '@milena/mirror-fetcher';
 export type { AppendOutcome } from '@milena/replica-manager';
+export { describeGroup, groupPositions } from './admin/admin-groups';
 export { BrokerServer, type BrokerServerOptions } from './broker-server';
 export type { AbandonedReplicas } from '@milena/replica-manager';

@@ -1,37 +1,24 @@
 import type { GroupEvent, GroupState } from '@milena/groups';
-import { consumerLag, type ReadableOffsets, type TopicPartition } from '@milena/model';
 import type { Meter, MetricSample } from '@milena/platform';
 import type { ActiveCoordinator } from './active-coordinator';
 
 /** The data sources of the group coordinator gauges. */
 export interface CoordinatorMetricsSource {
   readonly coordinators: () => Iterable<ActiveCoordinator>;
-  /** Returns the offsets of this broker's replica of a partition; undefined if it has none. */
-  readonly replicaLog: (topicPartition: TopicPartition) => ReadableOffsets | undefined;
-}
-
-/** A group's committed offset for a partition, and its lag if this broker has a replica of the partition. */
-interface Progress {
-  readonly consumergroup: string;
-  readonly topic: string;
-  readonly partition: number;
-  readonly offset: number;
-  readonly lag: number | undefined;
 }
 
 const STATES: readonly GroupState[] = ['Empty', 'PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead'];
 
 /**
- * Registers the group coordinator metrics under Kafka's names, and offset and lag gauges under kafka_exporter's. Lag is
- * reported only for partitions with a local replica, and incomplete sums are omitted. Returns the function that counts
- * events.
+ * Registers the group coordinator metrics under Kafka's names, and the offset gauges under kafka_exporter's. Returns the
+ * function that counts events.
  */
 export function registerCoordinatorMetrics(
   meter: Meter,
   source: CoordinatorMetricsSource,
 ): (event: GroupEvent, amount: number) => void {
   registerGroupGauges(meter, source);
-  registerProgress(meter, source);
+  registerOffsetGauges(meter, source);
   const counter = (what: string, help: string) =>
     meter.counter(`kafka_server_group_coordinator_metrics_${what}_count_total`, help);
   const counters = {
@@ -87,59 +74,25 @@ function offsetCount({ committed }: ActiveCoordinator): number {
   return count;
 }
 
-function registerProgress(meter: Meter, source: CoordinatorMetricsSource): void {
-  const prefix = 'kafka_consumergroup';
-  const offsets = (): readonly Progress[] => progress(source);
-  const each = (value: (line: Progress) => number | undefined) => () =>
-    offsets().flatMap((line) => perPartition(line, value(line)));
-  const summed = (value: (line: Progress) => number | undefined) => () => sums(offsets(), value);
-  const offset = (line: Progress): number => line.offset;
-  const lag = (line: Progress): number | undefined => line.lag;
-  meter.gauge(`${prefix}_current_offset`, 'Offset committed by a group for a partition.', each(offset));
-  meter.gauge(`${prefix}_current_offset_sum`, 'Sum of the offsets committed by a group for a topic.', summed(offset));
-  meter.gauge(
-    `${prefix}_lag`,
-    'Consumer lag of a group in records, for partitions with a replica on this broker.',
-    each(lag),
+function registerOffsetGauges(meter: Meter, { coordinators }: CoordinatorMetricsSource): void {
+  const topics = () =>
+    [...coordinators()]
+      .flatMap(({ committed }) => [...committed.entries()])
+      .flatMap(([consumergroup, { offsets }]) =>
+        [...offsets].map(([topic, partitions]) => ({ labels: { consumergroup, topic }, partitions })),
+      );
+  meter.gauge('kafka_consumergroup_current_offset', 'Offset committed by a group for a partition.', () =>
+    topics().flatMap(({ labels, partitions }) =>
+      [...partitions].map(([partition, { offset }]) => ({
+        labels: { ...labels, partition: String(partition) },
+        value: Number(offset),
+      })),
+    ),
   );
-  meter.gauge(
-    `${prefix}_lag_sum`,
-    'Total consumer lag of a group for a topic, if this broker has replicas of all its committed partitions.',
-    summed(lag),
+  meter.gauge('kafka_consumergroup_current_offset_sum', 'Sum of the offsets committed by a group for a topic.', () =>
+    topics().map(({ labels, partitions }) => ({
+      labels,
+      value: partitions.reduce((sum, { offset }) => sum + Number(offset), 0),
+    })),
   );
-}
-
-function progress({ coordinators, replicaLog }: CoordinatorMetricsSource): readonly Progress[] {
-  const lines: Progress[] = [];
-  for (const { committed } of coordinators()) {
-    for (const [consumergroup, { offsets }] of committed.entries()) {
-      for (const [topic, partitions] of offsets) {
-        for (const [partition, value] of partitions) {
-          const offset = Number(value.offset);
-          const log = replicaLog({ topic, partition });
-          const lag = log === undefined ? undefined : consumerLag(offset, log);
-          lines.push({ consumergroup, topic, partition, offset, lag });
-        }
-      }
-    }
-  }
-  return lines;
-}
-
-function perPartition({ consumergroup, topic, partition }: Progress, value: number | undefined): MetricSample[] {
-  if (value === undefined) return [];
-  return [{ labels: { consumergroup, topic, partition: String(partition) }, value }];
-}
-
-/** Sums values by group and topic, omitting sums with an unknown part. */
-function sums(lines: readonly Progress[], value: (line: Progress) => number | undefined): readonly MetricSample[] {
-  const totals = new Map<string, { readonly labels: MetricSample['labels']; value: number }>();
-  for (const line of lines) {
-    const { consumergroup, topic } = line;
-    const key = `${topic}/${consumergroup}`;
-    const total = totals.get(key) ?? { labels: { consumergroup, topic }, value: 0 };
-    total.value += value(line) ?? NaN;
-    totals.set(key, total);
-  }
-  return [...totals.values()].filter((total) => !Number.isNaN(total.value));
 }

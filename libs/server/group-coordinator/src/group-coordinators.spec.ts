@@ -428,44 +428,14 @@ describe('metrics', () => {
 
   const labels = { consumergroup: 'simple', topic: 'events' };
 
-  test('report groups and their lag', async () => {
+  test('report groups and their offsets', async () => {
     const { fixture, gauge } = measured();
     await fixture.startGroups(1);
     await withLag(fixture, [1]);
     await fixture.joinAlone(1, 'g');
-    expect(gauge('kafka_consumergroup_lag')).toEqual([{ labels: { ...labels, partition: '0' }, value: 2 }]);
-    expect(gauge('kafka_consumergroup_lag_sum')).toEqual([{ labels, value: 2 }]);
+    expect(gauge('kafka_consumergroup_current_offset')).toEqual([{ labels: { ...labels, partition: '0' }, value: 1 }]);
     expect(gauge('kafka_consumergroup_current_offset_sum')).toEqual([{ labels, value: 1 }]);
     expect(gauge('kafka_consumergroup_members')).toEqual([{ labels: { consumergroup: 'g' }, value: 1 }]);
     expect(gauge('kafka_coordinator_group_groupmetadatamanager_numgroups')).toBe(2);
-  });
-
-  test('do not count deleted records as lag', async () => {
-    const { fixture, gauge } = measured();
-    await fixture.startGroups(1);
-    await withLag(fixture, [1]);
-    fixture.deleteRecords(1, 2);
-    expect(gauge('kafka_consumergroup_lag_sum')).toEqual([{ labels, value: 1 }]);
-  });
-
-  test('report the lag of a partition that this broker only follows', async () => {
-    const { fixture, gauge } = measured();
-    await fixture.startGroups(1, 2);
-    fixture.change({ leader: 2 });
-    await fixture.awaitCoordinator();
-    await withLag(fixture, [1, 2]);
-    expect(gauge('kafka_consumergroup_lag')).toEqual([{ labels: { ...labels, partition: '0' }, value: 2 }]);
-  });
-
-  test('omit the lag sum when the lag of one partition is unknown', async () => {
-    const { fixture, gauge } = measured();
-    await fixture.startGroups(1);
-    await withLag(fixture, [1]);
-    const topics = [{ topic: 'events', partitions: [{ partition: 1, offset: 5, leaderEpoch: -1, metadata: '' }] }];
-    expect(await fixture.commit(1, { groupId: 'simple', offset: 5, topics })).toBe('NONE');
-    await fixture.time.advance(1000);
-    expect(gauge('kafka_consumergroup_lag')).toEqual([{ labels: { ...labels, partition: '0' }, value: 2 }]);
-    expect(gauge('kafka_consumergroup_lag_sum')).toEqual([]);
-    expect(gauge('kafka_consumergroup_current_offset_sum')).toEqual([{ labels, value: 6 }]);
   });
 });

@@ -51,7 +51,9 @@ import {
 } from '@milena/groups';
 import { OFFSETS_TOPIC, type MetadataDelta } from '@milena/metadata';
 import {
+  failure,
   NO_EPOCH,
+  success,
   type ErrorName,
   type ProducerIdentity,
   type Result,
@@ -79,7 +81,7 @@ export interface GroupCoordinatorsOptions extends CoordinatorTopicOptions {
   /** The broker's log directory. The coordinator store has its own subdirectory in it. */
   readonly logDirectoryPath: string;
   /** Resolved lazily, when this broker first leads a partition. */
-  readonly replicas: () => Pick<BrokerReplicas, 'appendForBroker' | 'logs'>;
+  readonly replicas: () => Pick<BrokerReplicas, 'appendForBroker'>;
 }
 
 /**
@@ -108,7 +110,6 @@ export class GroupCoordinators implements BrokerModule {
     });
     const count = registerCoordinatorMetrics(platform.meter, {
       coordinators: () => this.#partitions.active(),
-      replicaLog: (topicPartition) => replicas().logs.find(topicPartition),
     });
     this.#settings = groupSettingsOf(config.server);
     this.#environment = new GroupEnvironment(config, options.image);
@@ -292,6 +293,14 @@ export class GroupCoordinators implements BrokerModule {
     const found = this.#coordinator(groupId);
     if (typeof found === 'string') return Promise.resolve({ ...unknownGroup(groupId), error: found });
     return Promise.resolve(found.groups.describeGroup(groupId));
+  }
+
+  /** Returns the topics that a group of any type subscribes to. Fails with GROUP_ID_NOT_FOUND or a coordinator's error. */
+  subscribedTopics(groupId: string): Result<Iterable<string>> {
+    const found = this.#coordinator(groupId);
+    if (typeof found === 'string') return failure(found, `the coordinator of group ${groupId} is not available`);
+    const topics = found.groups.subscribedTopics(groupId);
+    return topics === undefined ? failure('GROUP_ID_NOT_FOUND', `group ${groupId} does not exist`) : success(topics);
   }
 
   /** Handles ConsumerGroupDescribe (KIP-848) for one group. */

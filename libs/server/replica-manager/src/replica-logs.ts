@@ -58,6 +58,7 @@ function logOf(partition: Partition): Plain<ReplicaLog> {
     isLeader,
     lastEpoch,
     epochStarts: [],
+    ...(partition.catchUpOffset !== undefined && { isHighWatermarkStale: true }),
     ...(copyBytes !== undefined && { copyBytes }),
   };
 }

@@ -1,5 +1,10 @@
 import type { BrokerPeers } from '@milena/broker-lifecycle';
-import { brokerAdminRpcs, type PersistedShareState, type SharePartitionId } from '@milena/cluster-protocol';
+import {
+  brokerAdminRpcs,
+  hasCurrentOffsets,
+  type PersistedShareState,
+  type SharePartitionId,
+} from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import type { ErrorName, ReadableOffsets, Result, Uuid } from '@milena/model';
 import { shareLag, stateBatchesFromWire } from '@milena/share-partitions';
@@ -94,6 +99,6 @@ export class ShareGroupOffsets {
     const response = await peers.call(leader, brokerAdminRpcs.describeReplicaLogs, request, {
       timeoutMs: LEADER_TIMEOUT_MS,
     });
-    return response.ok ? response.value.logs.find(({ isLeader }) => isLeader) : undefined;
+    return response.ok ? response.value.logs.find(hasCurrentOffsets) : undefined;
   }
 }

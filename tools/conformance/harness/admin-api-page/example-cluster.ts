@@ -31,7 +31,7 @@ export async function createExamples(cluster: Cluster) {
       const { offsets } = await call('GroupService/ListGroupOffsets', { parent: 'groups/billing' }).catch(() => ({
         offsets: undefined,
       }));
-      return offsets?.reduce((sum, { committedOffset }) => sum + Number(committedOffset), 0) === records;
+      return offsets?.reduce((sum, { committedOffset }) => sum + Number(committedOffset ?? 0), 0) === records;
     });
     await member.stop();
   } finally {

@@ -1,3 +1,4 @@
+import { lagByTopic, totalLag } from '@milena/model';
 import type { GroupOffset } from '@milena/proto/admin/group';
 import type { Sample } from '../../charts/samples';
 import { topicOf } from '../../cluster/topic-of';
@@ -7,25 +8,18 @@ const LINES_MAX = 5;
 
 /** The lag of some partitions. A sum is undefined if the lag of one of its partitions is unknown. */
 export interface GroupLag {
-  readonly total: bigint | undefined;
+  readonly total: number | undefined;
   /** By the resource name of the topic, in order. */
-  readonly byTopic: ReadonlyMap<string, bigint | undefined>;
+  readonly byTopic: ReadonlyMap<string, number | undefined>;
 }
 
 type PartitionLag = Pick<GroupOffset, 'topic' | 'lag'>;
 
-const add = (left: bigint | undefined, right: bigint | undefined): bigint | undefined =>
-  left === undefined || right === undefined ? undefined : left + right;
-
 export function sumLag(offsets: readonly PartitionLag[]): GroupLag {
-  const byTopic = new Map<string, bigint | undefined>(
-    offsets
-      .map(({ topic }) => topic)
-      .sort()
-      .map((topic) => [topic, 0n]),
-  );
-  for (const { topic, lag } of offsets) byTopic.set(topic, add(byTopic.get(topic), lag));
-  return { total: [...byTopic.values()].reduce(add, 0n), byTopic };
+  const partitions = offsets
+    .map(({ topic, lag }) => ({ topic, lag: lag === undefined ? undefined : Number(lag) }))
+    .sort((left, right) => (left.topic < right.topic ? -1 : 1));
+  return { total: totalLag(partitions.map(({ lag }) => lag)), byTopic: lagByTopic(partitions) };
 }
 
 /** One line per topic, or one line for the sum of many topics. */
@@ -34,5 +28,5 @@ export function lagSample({ total, byTopic }: GroupLag): Sample {
     byTopic.size > LINES_MAX
       ? [['All topics', total] as const]
       : [...byTopic].map(([name, lag]) => [topicOf(name), lag] as const);
-  return Object.fromEntries(lines.map(([name, lag]) => [name, lag === undefined ? null : Number(lag)]));
+  return Object.fromEntries(lines.map(([name, lag]) => [name, lag ?? null]));
 }

@@ -10,6 +10,7 @@ import { ActionButton } from '../../ui/action';
 import type { Column } from '../../ui/data-table';
 import { Checkbox, SearchField } from '../../ui/fields';
 import { ListTable } from '../../ui/list-table';
+import { Badge } from '../../ui/notices';
 import { useOrderBy } from '../../ui/use-order-by';
 import { useUrlState } from '../../ui/use-url-state';
 import { ResetOffsetsForm, type OffsetFormProps } from './offset-forms';
@@ -26,10 +27,10 @@ export function GroupOffsets({ group, topics }: OffsetFormProps): ReactNode {
     {
       title: group.type === GroupType.SHARE ? 'Start offset' : 'Committed offset',
       kind: 'number',
-      cell: ({ committedOffset }) => `${committedOffset}`,
+      cell: ({ committedOffset }) => committedOffset?.toString() ?? <span className="muted">none</span>,
     },
     { title: 'End offset', kind: 'number', cell: ({ highWatermark }) => `${highWatermark ?? UNKNOWN}` },
-    { title: 'Lag', kind: 'number', sortField: 'lag', cell: ({ lag }) => formatCount(lag) },
+    { title: 'Lag', kind: 'number', sortField: 'lag', cell: lagCell },
     {
       title: 'Actions',
       kind: 'actions',
@@ -72,6 +73,15 @@ export function GroupOffsets({ group, topics }: OffsetFormProps): ReactNode {
         }
         orderBy={orderBy}
       />
+    </>
+  );
+}
+
+function lagCell({ lag, missedRecordCount }: GroupOffset): ReactNode {
+  if (missedRecordCount === undefined) return formatCount(lag);
+  return (
+    <>
+      <Badge tone="warning">{formatCount(missedRecordCount)} deleted unread</Badge> {formatCount(lag)}
     </>
   );
 }

@@ -36,7 +36,7 @@ export function GroupPage({ id }: { readonly id: string }): ReactNode {
   const samples = useSamples(lagQuery.dataUpdatedAt, lag && lagSample(lag));
   const topics = [...(lag?.byTopic.keys() ?? [])].map(topicOf);
   const isPartial = Boolean(lagQuery.data?.nextPageToken);
-  const total = lagQuery.isError || topics.length === 0 ? undefined : lag?.total;
+  const total = lagQuery.isError ? undefined : lag?.total;
   const search = new URLSearchParams({ id });
   const content = (shown: Group): ReactNode => (
     <>

@@ -16,7 +16,7 @@ const COLUMNS: readonly Column<Group>[] = [
   { title: 'Lag in this topic', kind: 'number', sortField: 'lag', cell: ({ lag }) => formatCount(lag) },
 ];
 
-/** The groups that have committed offsets in a topic. */
+/** The groups that subscribe to a topic or have committed in it. */
 export function TopicGroups({ topic }: { readonly topic: Topic }): ReactNode {
   const orderBy = useOrderBy(COLUMNS, 'group_id');
   const list = usePagedList(GroupService.method.listGroups, { topic: topic.name, orderBy: orderBy[0] });
@@ -27,7 +27,7 @@ export function TopicGroups({ topic }: { readonly topic: Topic }): ReactNode {
       columns={COLUMNS}
       rows={({ groups }) => groups}
       rowKey={({ groupId }) => groupId}
-      empty="No group has committed offsets in this topic."
+      empty="No group reads this topic."
       orderBy={orderBy}
     />
   );

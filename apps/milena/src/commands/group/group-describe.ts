@@ -7,12 +7,15 @@ import {
   type ClusterClient,
   type ClusterOptions,
 } from '@milena/cli-runtime/kafka';
+import { metadata } from '@milena/kafka-protocol';
 import {
   compareTopicPartitions,
+  missedRecords,
   parseTopicPartition,
   partitionLag,
   topicPartitionName,
   totalLag,
+  uncommittedPartitions,
   type GroupPosition,
 } from '@milena/model';
 import { describeGroupOfType, groupType, shareOffsets, type GroupMember } from './group-types';
@@ -25,6 +28,8 @@ interface GroupOffset {
   /** Log end offset, or null if the partition's leader is unavailable. */
   readonly end: number | null;
   readonly lag: number | null;
+  /** Offsets that were deleted before the group reached them, or null if unknown. */
+  readonly missed: number | null;
   readonly metadata: string;
   /** The member that the partition is assigned to, if any. */
   readonly memberId: string | null;
@@ -36,7 +41,7 @@ interface DescribedGroup {
   readonly protocolType: string;
   readonly protocol: string;
   readonly coordinator: number;
-  /** Total lag of the partitions with a committed offset, or null if the lag of one of them is unknown. */
+  /** Total lag, or null if the group has no partitions or the lag of one of them is unknown. */
   readonly lag: number | null;
   readonly members: readonly GroupMember[];
   readonly offsets: readonly GroupOffset[];
@@ -62,6 +67,8 @@ const OFFSET_COLUMNS: readonly Column<GroupOffset>[] = [
   { heading: 'MEMBER', cell: ({ memberId }) => memberId ?? '-' },
 ];
 
+const MISSED_COLUMN: Column<GroupOffset> = { heading: 'MISSED', cell: ({ missed }) => missed ?? '-' };
+
 /** `milena group describe <group>...`: prints members, assignments, committed offsets and lag. */
 export async function describeGroupsCommand(groupIds: readonly string[], options: ClusterOptions): Promise<void> {
   const groups = await withCluster(options, (cluster) =>
@@ -77,16 +84,17 @@ export async function describeGroupsCommand(groupIds: readonly string[], options
     if (members.length > 0) process.stdout.write('\n');
     if (members.length > 0) await printRows('table', members, MEMBER_COLUMNS);
     if (offsets.length > 0) process.stdout.write('\n');
-    if (offsets.length > 0) await printRows('table', offsets, OFFSET_COLUMNS);
+    const columns = offsets.some(({ missed }) => missed) ? [...OFFSET_COLUMNS, MISSED_COLUMN] : OFFSET_COLUMNS;
+    if (offsets.length > 0) await printRows('table', offsets, columns);
   }
 }
 
 async function describeGroup(cluster: ClusterClient, groupId: string): Promise<DescribedGroup> {
   const type = await groupType(cluster, groupId);
-  const { members, ...group } = await describeGroupOfType(cluster, groupId, type ?? 'classic');
+  const { members, subscribedTopics, ...group } = await describeGroupOfType(cluster, groupId, type ?? 'classic');
   const committed = await (type === 'share' ? startOffsets(cluster, groupId) : committedOffsets(cluster, groupId));
-  const offsets = await groupOffsets(cluster, committed, members);
-  const lags = offsets.filter((each) => each.committed !== null).map(({ lag }) => lag ?? undefined);
+  const offsets = await groupOffsets(cluster, committed, { members, subscribedTopics });
+  const lags = offsets.map(({ lag }) => lag ?? undefined);
   return { groupId, ...group, lag: totalLag(lags) ?? null, members, offsets };
 }
 
@@ -97,7 +105,10 @@ interface Committed extends GroupPosition {
 async function groupOffsets(
   cluster: ClusterClient,
   committed: ReadonlyMap<string, Committed>,
-  members: readonly GroupMember[],
+  {
+    members,
+    subscribedTopics,
+  }: { readonly members: readonly GroupMember[]; readonly subscribedTopics: readonly string[] },
 ): Promise<readonly GroupOffset[]> {
   const assigned = new Map(
     members.flatMap(({ memberId, assignment }) =>
@@ -106,9 +117,13 @@ async function groupOffsets(
       ),
     ),
   );
-  const names = new Set([...committed.keys(), ...assigned.keys()]);
-  const keys = [...names].flatMap((name) => parseTopicPartition(name) ?? []).sort(compareTopicPartitions);
-  const topics = [...new Set(keys.map(({ topic }) => topic))];
+  const known = [...new Set([...committed.keys(), ...assigned.keys()])].flatMap(
+    (name) => parseTopicPartition(name) ?? [],
+  );
+  const topics = [...new Set([...known.map(({ topic }) => topic), ...subscribedTopics])];
+  const counts = await partitionCounts(cluster, topics);
+  const others = uncommittedPartitions({ committed: known, subscribedTopics }, (topic) => counts.get(topic));
+  const keys = [...known, ...others].sort(compareTopicPartitions);
   const starts = await partitionEnds(cluster, topics, LOG_ENDS.start);
   const ends = await partitionEnds(cluster, topics);
   return keys.map(({ topic, partition }) => {
@@ -121,11 +136,18 @@ async function groupOffsets(
       partition,
       committed: typeof position?.offset === 'bigint' ? String(position.offset) : (position?.offset ?? null),
       end: end ?? null,
-      lag: (position && partitionLag(position, log)) ?? null,
+      lag: partitionLag(position ?? {}, log) ?? null,
+      missed: missedRecords(position ?? {}, log) ?? null,
       metadata: position?.metadata ?? '',
       memberId: assigned.get(keyOf(topic, partition)) ?? null,
     };
   });
+}
+
+async function partitionCounts(cluster: ClusterClient, names: readonly string[]) {
+  const body = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false };
+  const topics = names.length === 0 ? [] : (await cluster.any.request(metadata, body)).topics;
+  return new Map(topics.map(({ name, partitions }) => [name, partitions.length]));
 }
 
 async function committedOffsets(cluster: ClusterClient, groupId: string): Promise<ReadonlyMap<string, Committed>> {

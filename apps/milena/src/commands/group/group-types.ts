@@ -3,6 +3,7 @@ import { kafkaFailure, throwOnError, type ClusterClient, type KafkaClient } from
 import {
   consumerAssignment,
   consumerGroupDescribe,
+  consumerSubscription,
   describeGroups,
   describeShareGroupOffsets,
   listGroups,
@@ -59,7 +60,12 @@ export async function describeGroupOfType(cluster: ClusterClient, groupId: strin
     };
   });
   const { groupState: state, assignorName, coordinatorId: coordinator } = group;
-  return { state, protocolType: type, protocol: assignorName ?? '', coordinator, members };
+  const subtopologies = ('topology' in group ? group.topology?.subtopologies : undefined) ?? [];
+  const subscribedTopics = [
+    ...group.members.flatMap((member) => ('subscribedTopicNames' in member ? member.subscribedTopicNames : [])),
+    ...subtopologies.flatMap((each) => [...each.sourceTopics, ...each.repartitionSourceTopics.map(({ name }) => name)]),
+  ];
+  return { state, protocolType: type, protocol: assignorName ?? '', coordinator, members, subscribedTopics };
 }
 
 async function describeClassicGroup(cluster: ClusterClient, groupId: string) {
@@ -80,7 +86,10 @@ async function describeClassicGroup(cluster: ClusterClient, groupId: string) {
         : undefined;
     return { memberId, instanceId, clientId, host, assignment: decoded?.assignedPartitions ?? [] };
   });
-  return { state, protocolType, protocol, coordinator, members };
+  const subscribedTopics = (protocolType === 'consumer' ? group.members : []).flatMap(
+    ({ memberMetadata }) => unlessMalformed(() => consumerSubscription.decode(memberMetadata, 0))?.topics ?? [],
+  );
+  return { state, protocolType, protocol, coordinator, members, subscribedTopics };
 }
 
 /** Returns the start offset and the lag of a share group in each partition that it has read. -1 is an unknown lag. */

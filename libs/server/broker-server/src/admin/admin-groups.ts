@@ -3,12 +3,21 @@ import type { GroupCoordinators } from '@milena/group-coordinator';
 import type { CommitOffsetsResponse } from '@milena/groups';
 import type { BrokerContext } from '@milena/kafka-apis';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
-import { compareTopicPartitions, errorCode, success, type ErrorName, type Result } from '@milena/model';
+import {
+  compareTopicPartitions,
+  errorCode,
+  NO_EPOCH,
+  success,
+  uncommittedPartitions,
+  type ErrorName,
+  type Result,
+} from '@milena/model';
 import type {
   BatchGetGroupOffsetsResponse,
   CommitGroupOffsetsRequest,
   DeleteGroupOffsetsRequest,
   DescribeGroupResponse,
+  GroupOffset,
   ListGroupOffsetsRequest,
   ListGroupOffsetsResponse,
   ListGroupsRequest,
@@ -26,6 +35,7 @@ import { groupFailure } from './group-failure';
 
 /** A batch of offsets ends with the first group that reaches one of these limits. */
 const BATCH = { offsetsMax: 10_000, durationMs: 500 };
+const UNCOMMITTED = { offset: 0, leaderEpoch: NO_EPOCH, metadata: '', isUncommitted: true };
 
 type Broker = Pick<BrokerContext, 'groups' | 'image' | 'shares'>;
 
@@ -117,7 +127,7 @@ export async function listGroupOffsets(
   return offsetsOf(broker, request);
 }
 
-/** Returns all offsets of the first of `groupIds`, without their metadata strings. */
+/** Returns the `groupPositions` of the first of `groupIds`, without their metadata strings. */
 export async function batchGetGroupOffsets(
   broker: Broker & Pick<BrokerContext, 'platform'>,
   groupIds: readonly string[],
@@ -127,8 +137,8 @@ export async function batchGetGroupOffsets(
   const groups: Plain<OffsetsOfGroup>[] = [];
   let count = 0;
   for (const groupId of groupIds) {
-    const found = await offsetsOf(broker, { groupId, limit: Infinity });
-    const offsets = found.ok ? found.value.offsets.map((each) => ({ ...each, metadata: '' })) : [];
+    const found = await groupPositions(broker, groupId);
+    const offsets = found.ok ? found.value.map((each) => ({ ...each, metadata: '' })) : [];
     groups.push({ ...outcomeToWire(found), offsets });
     count += offsets.length;
     if (count >= BATCH.offsetsMax || clock.monotonicMs() >= deadline) break;
@@ -136,38 +146,62 @@ export async function batchGetGroupOffsets(
   return success({ groups });
 }
 
+/** Returns a group's position in every partition that counts in its lag, as if it also subscribed to `moreTopics`. */
+export async function groupPositions(
+  broker: Broker,
+  groupId: string,
+  moreTopics: Iterable<string> = [],
+): Promise<Result<readonly Plain<GroupOffset>[]>> {
+  const found = await offsetsOf(broker, { groupId, limit: Infinity, includeUncommitted: true }, moreTopics);
+  return found.ok ? success(found.value.offsets) : found;
+}
+
 async function offsetsOf(
   broker: Broker,
   request: Plain<ListGroupOffsetsRequest>,
+  moreTopics: Iterable<string> = [],
 ): Promise<Result<Plain<ListGroupOffsetsResponse>>> {
-  const { groups } = broker;
-  const { groupId, after, limit } = request;
-  const share = await groups.describeShareGroup(groupId);
+  const { groupId, after, limit, includeUncommitted = false } = request;
+  function withUncommitted(offsets: readonly Plain<GroupOffset>[], started: readonly string[] = []) {
+    if (!includeUncommitted) return offsets;
+    const subscribed = broker.groups.subscribedTopics(groupId);
+    const subscribedTopics = [...(subscribed.ok ? subscribed.value : []), ...started, ...moreTopics];
+    const uncommitted = uncommittedPartitions(
+      { committed: offsets.map(({ topicPartition }) => topicPartition), subscribedTopics },
+      (topic) => broker.image().topicByName(topic)?.partitionCount,
+    );
+    return [...offsets, ...uncommitted.map((topicPartition) => ({ topicPartition, ...UNCOMMITTED }))];
+  }
+  const pageOf = (offsets: readonly Plain<GroupOffset>[]) =>
+    offsets
+      .filter(({ topicPartition }) => after === undefined || compareTopicPartitions(topicPartition, after) > 0)
+      .sort((left, right) => compareTopicPartitions(left.topicPartition, right.topicPartition))
+      .slice(0, limit);
+
+  const share = await broker.groups.describeShareGroup(groupId);
   if (share.error === 'NONE') {
     const listed = await listShareOffsets(broker, share, request);
-    return listed.ok ? success({ offsets: listed.value, topicCounts: [] }) : listed;
+    if (!listed.ok) return listed;
+    // Partitions that only lie beyond the listed ones also seem uncommitted, but they are not on the page.
+    const started = [...share.states.initialized.values()].map(({ name }) => name);
+    return success({ offsets: pageOf(withUncommitted(listed.value, started)), topicCounts: [] });
   }
-  const { error, topics } = await groups.fetchOffsets({ groupId });
+  const { error, topics } = await broker.groups.fetchOffsets({ groupId });
   if (error !== 'NONE') return groupFailure(error, groupId);
-  const isCommitted = (each: { error: string; offset: number | bigint }): boolean =>
-    each.error === 'NONE' && each.offset >= 0;
-  const offsets = topics
-    .flatMap(({ topic, partitions }) =>
-      partitions.map((committed) => ({ ...committed, topicPartition: { topic, partition: committed.partition } })),
-    )
-    .filter(isCommitted)
-    .filter(({ topicPartition }) => after === undefined || compareTopicPartitions(topicPartition, after) > 0)
-    .sort((left, right) => compareTopicPartitions(left.topicPartition, right.topicPartition))
-    .slice(0, limit);
-  return success({
-    offsets: offsets.map(({ topicPartition, offset, leaderEpoch, metadata }) => ({
-      topicPartition,
-      offset,
-      leaderEpoch,
-      metadata,
-    })),
-    topicCounts: topics.map(({ topic, partitions }) => ({ topic, count: partitions.filter(isCommitted).length })),
-  });
+  const committed = topics.flatMap(({ topic, partitions }) =>
+    partitions
+      .filter((each) => each.error === 'NONE' && each.offset >= 0)
+      .map(({ partition, offset, leaderEpoch, metadata }) => ({
+        topicPartition: { topic, partition },
+        offset,
+        leaderEpoch,
+        metadata,
+      })),
+  );
+  const all = withUncommitted(committed);
+  const counts = new Map<string, number>();
+  for (const { topicPartition } of all) counts.set(topicPartition.topic, (counts.get(topicPartition.topic) ?? 0) + 1);
+  return success({ offsets: pageOf(all), topicCounts: [...counts].map(([topic, count]) => ({ topic, count })) });
 }
 
 /**

@@ -1,7 +1,7 @@
 import { brokerName, type AdminCall } from '@milena/admin-api';
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
-import { errorCode, failure, success, totalLag, type Result } from '@milena/model';
+import { errorCode, failure, lagByTopic, success, totalLag, type Result } from '@milena/model';
 import type { GroupOffset, ListedGroup as ListedGroupMessage } from '@milena/proto/broker/broker_admin';
 import type { GatewayContext } from '../gateway-context';
 import { lagOf, logEnds } from './offset-lag';
@@ -14,7 +14,7 @@ const OFFSETS_MAX = 1_000_000;
 export interface ListedGroup extends Plain<ListedGroupMessage> {
   readonly coordinatorId: number;
   readonly lag?: number | undefined;
-  /** The lag in each topic that `lag` covers; undefined where it is unknown. */
+  /** The lag in each topic that `lag` covers; undefined where it is unknown. Unset if the offsets were not read. */
   readonly topicLags?: ReadonlyMap<string, number | undefined>;
 }
 
@@ -74,12 +74,9 @@ export async function withLag(
   }
   const ends = await logEnds(context, image, [...offsets.values()].flat(), call);
   const groups = listing.groups.map((group) => {
-    const topicLags = new Map<string, number | undefined>();
-    for (const offset of offsets.get(group) ?? []) {
-      const { topic } = offset.topicPartition;
-      topicLags.set(topic, totalLag([topicLags.has(topic) ? topicLags.get(topic) : 0, lagOf(offset, ends)]));
-    }
-    return { ...group, lag: offsets.has(group) ? totalLag([...topicLags.values()]) : undefined, topicLags };
+    if (!access.may('DESCRIBE', 'GROUP', group.groupId)) return { ...group, topicLags: new Map() };
+    const lags = offsets.get(group)?.map((each) => ({ topic: each.topicPartition.topic, lag: lagOf(each, ends) }));
+    return lags ? { ...group, lag: totalLag(lags.map(({ lag }) => lag)), topicLags: lagByTopic(lags) } : group;
   });
   return success({ groups, unreachable: [...new Set([...unreachable, ...ends.unreachable])] });
 }

@@ -8,14 +8,14 @@ import {
   type QueryFields,
 } from '@milena/admin-api';
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
-import { failure, success, type Result, type TopicPartition } from '@milena/model';
+import { failure, missedRecords, success, type Result } from '@milena/model';
 import type { GroupOffsetSchema, GroupService } from '@milena/proto/admin/group';
-import type { GroupOffset } from '@milena/proto/broker/broker_admin';
+import type { GroupOffset, ListGroupOffsetsRequest } from '@milena/proto/broker/broker_admin';
 import type { GatewayContext } from '../gateway-context';
 import { partitionFields, partitionQuery } from '../lists/partition-query';
 import { partitionKey } from '../partition-key';
 import { callCoordinator } from './call-coordinator';
-import { lagOf, logEnds, type LogEnds } from './offset-lag';
+import { lagOf, logEnds, UNKNOWN_LAG, type LogEnds } from './offset-lag';
 
 /** Maximum number of offsets that a broker returns in one response. */
 const OFFSETS_PER_REQUEST = 1_001;
@@ -23,7 +23,7 @@ const OFFSETS_PER_REQUEST = 1_001;
 const REQUESTS_MAX = 100;
 const LAST_PARTITION = 2 ** 31 - 1;
 
-/** Lists a group's committed offsets, with their lag behind the partitions' high watermarks. */
+/** Lists the partitions that count in a group's lag, with their committed offsets and their lag. */
 export async function listGroupOffsets(
   context: GatewayContext,
   { parent, ...fields }: QueryFields & { readonly parent: string },
@@ -34,11 +34,11 @@ export async function listGroupOffsets(
     fields,
     `${groupName(groupId)}/offsets`,
     {
-      lag: { type: 'number', of: ({ lag }) => lag },
+      lag: { type: 'number', of: ({ lag }) => lag ?? UNKNOWN_LAG },
     },
   );
   if (!query.ok) return query;
-  const visible = await visibleOffsets(context, { groupId, ...query.value.needed }, call);
+  const visible = await visibleOffsets(context, { groupId, ...query.value.needed, includeUncommitted: true }, call);
   if (!visible.ok) return visible;
   const { offsets: listed, totalCount } = visible.value;
   const metadata = context.metadata();
@@ -66,7 +66,7 @@ export async function listGroupOffsets(
  */
 export async function visibleOffsets(
   context: GatewayContext,
-  first: { readonly groupId: string; readonly after?: TopicPartition; readonly limit: number },
+  first: Plain<ListGroupOffsetsRequest>,
   call: AdminCall,
 ): Promise<Result<{ readonly offsets: readonly Plain<GroupOffset>[]; readonly totalCount: number | undefined }>> {
   const { groupId } = first;
@@ -85,7 +85,7 @@ export async function visibleOffsets(
       return success({ offsets: visible, totalCount: counts.length === 0 ? undefined : totalOf(counts) });
     }
     const after = isVisible(last) ? last.topicPartition : { ...last.topicPartition, partition: LAST_PARTITION };
-    request = { groupId, after, limit: OFFSETS_PER_REQUEST };
+    request = { ...first, after, limit: OFFSETS_PER_REQUEST };
   }
   if (first.limit === Infinity)
     return failure(
@@ -99,15 +99,17 @@ export async function visibleOffsets(
 }
 
 function offsetMessage(item: Plain<GroupOffset>, ends: LogEnds): MessageInitShape<typeof GroupOffsetSchema> {
-  const { topicPartition, offset, leaderEpoch, metadata } = item;
-  const highWatermark = ends.logs.get(partitionKey(topicPartition))?.highWatermark;
+  const { topicPartition, offset, leaderEpoch, metadata, isUncommitted = false } = item;
+  const log = ends.logs.get(partitionKey(topicPartition));
+  const missed = isUncommitted ? undefined : missedRecords(item, log);
   const lag = lagOf(item, ends);
   return {
     ...partitionFields(topicPartition),
-    committedOffset: BigInt(offset),
+    ...(isUncommitted ? {} : { committedOffset: BigInt(offset) }),
     ...(leaderEpoch < 0 ? {} : { leaderEpoch }),
     metadata,
-    ...(highWatermark === undefined ? {} : { highWatermark: BigInt(highWatermark) }),
+    ...(log === undefined ? {} : { highWatermark: BigInt(log.highWatermark) }),
+    ...(missed === undefined || missed === 0 ? {} : { missedRecordCount: BigInt(missed) }),
     ...(lag === undefined ? {} : { lag: BigInt(lag) }),
   };
 }

@@ -19,6 +19,7 @@ import type { ListGroupsRequest } from '@milena/proto/broker/broker_admin';
 import type { GatewayContext } from '../gateway-context';
 import { withLag, type GroupListing, type ListedGroup } from './group-lag';
 import { groupStateMessage, groupStateName, groupTypeMessage } from './group-state';
+import { UNKNOWN_LAG } from './offset-lag';
 
 /** Maximum number of groups that a broker returns in one response. */
 const GROUPS_PER_REQUEST = 1_001;
@@ -30,7 +31,7 @@ const FIELDS: ListFields<ListedGroup> = {
   state: enumField(GroupStateSchema, ({ state }) => groupStateMessage(state)),
   protocol_type: { type: 'string', of: ({ protocolType }) => protocolType },
   coordinator_id: { type: 'number', of: ({ coordinatorId }) => coordinatorId },
-  lag: { type: 'number', of: ({ lag }) => lag },
+  lag: { type: 'number', of: ({ lag, topicLags }) => (topicLags?.size === 0 ? undefined : (lag ?? UNKNOWN_LAG)) },
 };
 
 /** Lists the groups of all coordinators. The lag is queried for all groups only if it selects the page. */
@@ -72,7 +73,10 @@ export async function listGroups(
   });
 }
 
-/** Returns the highest lag of any group by topic; NaN if one of them is unknown. A topic without groups is left out. */
+/**
+ * Returns the highest lag of any group by topic; UNKNOWN_LAG if one of them is unknown, or if a group that may read the
+ * topic is missing. A topic without groups is left out.
+ */
 export async function highestLags(
   context: GatewayContext,
   image: MetadataImage,
@@ -82,9 +86,10 @@ export async function highestLags(
   const listed = await groupsOfCoordinators(context, image, { after: '', limit: Infinity, states: [] }, call);
   const all = await withLag(context, image, listed, call, topics);
   if (!all.ok) return all;
-  const lags = new Map<string, number>();
+  const isComplete = listed.unreachable.length === 0 && all.value.groups.every(({ topicLags }) => topicLags);
+  const lags = new Map(isComplete ? [] : [...topics].map((topic) => [topic, UNKNOWN_LAG]));
   for (const { topicLags = [] } of all.value.groups)
-    for (const [topic, lag = NaN] of topicLags) lags.set(topic, Math.max(lags.get(topic) ?? 0, lag));
+    for (const [topic, lag = UNKNOWN_LAG] of topicLags) lags.set(topic, Math.max(lags.get(topic) ?? 0, lag));
   return success({ lags, unreachable: all.value.unreachable });
 }
 

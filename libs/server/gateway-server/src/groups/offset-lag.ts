@@ -10,6 +10,9 @@ import { leaderLogs } from '../topics/topic-partitions';
 /** Maximum number of partitions that a broker describes in one response. */
 const PARTITIONS_PER_REQUEST = 10_000;
 
+/** What an unknown lag counts as in `filter` and `order_by`, so that a search for what is behind does not hide it. */
+export const UNKNOWN_LAG = Number.MAX_SAFE_INTEGER;
+
 /** The log start offsets and high watermarks of partitions, and the leaders that did not respond. */
 export interface LogEnds {
   readonly logs: ReadonlyMap<string, ReadableOffsets>;

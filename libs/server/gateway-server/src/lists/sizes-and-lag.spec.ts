@@ -11,7 +11,7 @@ const cluster = [
   ...topic('split', 3, [1, 2]),
 ];
 
-it('sorts topics by size, and reports no size for a topic whose leaders did not all respond', async () => {
+it('sorts topics by size, and reports no size for a topic whose leaders or replicas did not all respond', async () => {
   const fixture = await GatewayFixture.with(cluster);
   const sizes = Object.entries({ a: 5, b: 7, split: 9 }).map(([name, bytes]) => ({
     topic: name,
@@ -31,11 +31,20 @@ it('sorts topics by size, and reports no size for a topic whose leaders did not 
     diskBytes,
   ]);
   expect(shown).toEqual([
-    ['topics/b', '7', '14'],
-    ['topics/a', '5', '10'],
-    ['topics/split', undefined, '18'],
+    ['topics/b', '7', undefined],
+    ['topics/a', '5', undefined],
+    ['topics/split', undefined, undefined],
   ]);
   expect(unreachable).toEqual(['brokers/2']);
+
+  const ofB = [{ topic: 'b', replicaBytes: 1, leaderBytes: 0, leaderCount: 0 }];
+  fixture.server(
+    'broker2',
+    9094,
+    served(brokerAdminRpcs.getTopicSizes, () => success({ topics: ofB })),
+  );
+  const complete = await fixture.call('TopicService/ListTopics', { filter: 'disk_bytes = 15' });
+  expect(complete['topics']).toMatchObject([{ name: 'topics/b', diskBytes: '15' }]);
 });
 
 describe('ListGroups and ListTopics with lag', () => {
@@ -103,6 +112,47 @@ describe('ListGroups and ListTopics with lag', () => {
     ]);
   });
 
+  it('lists the partitions without a commit, missed records, and no lag from a stale high watermark', async () => {
+    const fixture = await GatewayFixture.with(cluster);
+    const offsets = [at('a', 4), { ...at('b', 0), isUncommitted: true }, at('split', 20)];
+    const log = {
+      logStartOffset: offset(10),
+      logEndOffset: offset(30),
+      highWatermark: offset(20),
+      sizeBytes: 0,
+      epochStarts: [],
+      isLeader: true,
+    };
+    fixture.server(
+      'broker1',
+      9094,
+      served(brokerAdminRpcs.listGroupOffsets, ({ includeUncommitted }) =>
+        success({
+          offsets: offsets.filter((each) => includeUncommitted || !('isUncommitted' in each)),
+          topicCounts: [],
+        }),
+      ),
+      served(brokerAdminRpcs.describeReplicaLogs, ({ partitions }) =>
+        success({
+          logs: partitions.map((each) => ({
+            ...log,
+            topicPartition: each,
+            isHighWatermarkStale: each.topic === 'split',
+          })),
+        }),
+      ),
+    );
+    const response = await fixture.call('GroupService/ListGroupOffsets', { parent: 'groups/g', orderBy: 'lag desc' });
+    const listed = response['offsets'] as Record<string, string>[];
+    expect(
+      listed.map((each) => [each['topic'], each['committedOffset'], each['lag'], each['missedRecordCount']]),
+    ).toEqual([
+      ['topics/split', '20', undefined, undefined],
+      ['topics/a', '4', '10', '6'],
+      ['topics/b', undefined, '10', undefined],
+    ]);
+  });
+
   it('lists only the groups of a topic, with their lag in it', async () => {
     const offsets = { aOnly: [at('a', 0)], both: [at('a', 0), at('b', 8990)], none: [] };
     const fixture = await GatewayFixture.with(cluster);
@@ -114,7 +164,26 @@ describe('ListGroups and ListTopics with lag', () => {
     const offsets = { fast: [at('a', 8999), at('split', 0)], slow: [at('a', 8000), at('b', 7000), at('split', 0, 1)] };
     await lags(fixture, offsets, {});
     expect(await topicLags(fixture, { includeLag: true })).toEqual(['a=1000', 'b=2000', 'split=undefined']);
-    expect(await topicLags(fixture, { orderBy: 'lag desc', pageSize: 1 })).toEqual(['b=2000']);
+    expect(await topicLags(fixture, { orderBy: 'lag desc', pageSize: 2 })).toEqual(['split=undefined', 'b=2000']);
+  });
+
+  it('counts an unknown lag as the highest in a filter and an order, but not that of a group without topics', async () => {
+    const fixture = await GatewayFixture.with(cluster);
+    const offsets = { done: [at('a', 9000)], none: [], slow: [at('a', 0)], unknown: [at('split', 0, 1)] };
+    const request = { filter: 'lag > 0', orderBy: 'lag desc' };
+    expect(await lags(fixture, offsets, request)).toEqual(['unknown=undefined', 'slow=9000']);
+    expect(await topicLags(fixture, { filter: 'NOT lag > 0' })).toEqual(['b=undefined']);
+  });
+
+  it('reports no lag of a topic while a coordinator does not respond', async () => {
+    const fixture = await GatewayFixture.with([
+      broker(1),
+      broker(2),
+      ...topic('__consumer_offsets', 9, [1, 2]),
+      ...topic('a', 1, [1]),
+    ]);
+    await lags(fixture, { done: [at('a', 9000)] }, {});
+    expect(await topicLags(fixture, { includeLag: true })).toEqual(['a=undefined']);
   });
 
   it('reveals nothing about groups and topics that the caller may not describe', async () => {

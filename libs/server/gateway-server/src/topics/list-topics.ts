@@ -1,5 +1,6 @@
 import { create } from '@bufbuild/protobuf';
 import {
+  brokerName,
   enumField,
   listQuery,
   topicName,
@@ -17,6 +18,7 @@ import type { ThroughputSample } from '@milena/proto/broker/broker_state';
 import { queryThroughput, sumThroughput } from '../cluster/throughput';
 import type { GatewayContext } from '../gateway-context';
 import { highestLags } from '../groups/list-groups';
+import { UNKNOWN_LAG } from '../groups/offset-lag';
 import { denialOf } from '../security/denial-of';
 import { healthOfTopics, type HealthFields } from './topic-health';
 import { topicMessage } from './topic-message';
@@ -26,7 +28,7 @@ type MeasuredTopic = SizedTopic &
   Partial<HealthFields> & {
     readonly isTiered: boolean;
     readonly throughput?: Plain<ThroughputSample>;
-    readonly lag?: number;
+    readonly lag?: number | undefined;
   };
 
 const RATE_FIELDS: ListFields<MeasuredTopic> = {
@@ -99,7 +101,7 @@ export async function listTopics(
       ...(sizeBytes === undefined ? {} : { sizeBytes: BigInt(sizeBytes) }),
       ...(diskBytes === undefined ? {} : { diskBytes: BigInt(diskBytes) }),
       ...(remoteBytes === undefined ? {} : { remoteBytes: BigInt(remoteBytes) }),
-      ...(lag === undefined ? {} : { lag: BigInt(lag) }),
+      ...(lag === undefined || lag === UNKNOWN_LAG ? {} : { lag: BigInt(lag) }),
       ...(throughput && { throughput: create(ThroughputSchema, throughput) }),
     }),
   );
@@ -128,15 +130,18 @@ async function measure(
     wanted.health ? healthOfTopics(context, image, topics, call) : undefined,
   ]);
   const { lags, unreachable = [] } = lagged?.ok === true ? lagged.value : {};
-  const known = (lag = NaN) => !Number.isNaN(lag) && { lag };
+  const silent = new Set(rates?.unreachable);
+  const hasRates = ({ topic }: MeasuredTopic): boolean =>
+    silent.size === 0 || ![...topic.partitions()].some(({ leader }) => silent.has(brokerName(leader)));
   const samples = rates?.brokers.map((broker) => new Map(broker.topics.map(({ topic, sample }) => [topic, sample])));
   return {
     topics: topics.map((each, index) => ({
       ...each,
       ...sized?.topics[index],
       ...health?.[index],
-      ...known(lags?.get(each.topic.name)),
-      ...(samples && { throughput: sumThroughput(samples.map((byTopic) => byTopic.get(each.topic.name))) }),
+      ...(lags && { lag: lags.get(each.topic.name) }),
+      ...(samples &&
+        hasRates(each) && { throughput: sumThroughput(samples.map((byTopic) => byTopic.get(each.topic.name))) }),
     })),
     unreachable: [...(sized?.unreachable ?? []), ...(rates?.unreachable ?? []), ...unreachable],
     ...(lagged?.ok === false && { lagError: lagged.error }),

@@ -8,7 +8,7 @@ import {
   type ListFields,
   type QueryFields,
 } from '@milena/admin-api';
-import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
+import { brokerAdminRpcs, hasCurrentOffsets, type Plain } from '@milena/cluster-protocol';
 import { isTieredTopic, type PartitionState } from '@milena/metadata';
 import { NO_NODE, success, type TopicPartition } from '@milena/model';
 import type { PartitionSchema, TopicService } from '@milena/proto/admin/topic';
@@ -102,8 +102,8 @@ export async function leaderLogs(
   );
   for (const { leaderId, response } of responses) {
     if (!response.ok) unreachable.push(brokerName(leaderId));
-    // Ignore a broker that has just lost leadership: its offsets may be behind the new leader's.
-    else for (const log of response.value.logs) if (log.isLeader) logs.set(partitionKey(log.topicPartition), log);
+    else
+      for (const log of response.value.logs.filter(hasCurrentOffsets)) logs.set(partitionKey(log.topicPartition), log);
   }
   return { logs, unreachable };
 }

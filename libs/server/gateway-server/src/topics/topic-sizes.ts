@@ -11,8 +11,8 @@ export interface SizedTopic {
   readonly topic: TopicImage;
   /** The sum of the leaders' logs; undefined unless every partition has exactly one leader that responded. */
   readonly sizeBytes?: number | undefined;
-  /** The sum of all replicas on the brokers that responded. */
-  readonly diskBytes?: number;
+  /** The sum of all replicas; undefined unless all their brokers responded. */
+  readonly diskBytes?: number | undefined;
   /** The size of the topic's segments in the object store; undefined unless the topic is tiered. */
   readonly remoteBytes?: number | undefined;
 }
@@ -32,7 +32,7 @@ export async function withSizes(
       const response = fenced
         ? undefined
         : await context.callBroker(id, brokerAdminRpcs.getTopicSizes, { topics: named }, call);
-      if (response?.ok !== true) return [brokerName(id)];
+      if (response?.ok !== true) return [id];
       for (const { topic, replicaBytes, leaderBytes, leaderCount } of response.value.topics) {
         const sum = sums.get(topic);
         if (sum === undefined) continue;
@@ -43,16 +43,19 @@ export async function withSizes(
       return [];
     }),
   );
+  const silent = new Set(missing.flat());
+  const hasAllReplicas = (topic: TopicImage): boolean =>
+    silent.size === 0 || ![...topic.partitions()].some(({ replicas }) => replicas.some((id) => silent.has(id)));
   const sized = topics.map(({ topic }) => {
     const { replicaBytes = 0, leaderBytes, leaderCount } = sums.get(topic.name) ?? {};
     return {
       topic,
       sizeBytes: leaderCount === topic.partitionCount ? leaderBytes : undefined,
-      diskBytes: replicaBytes,
+      diskBytes: hasAllReplicas(topic) ? replicaBytes : undefined,
       remoteBytes: isTieredTopic(image, topic.name) ? remoteBytesOf(image, topic) : undefined,
     };
   });
-  return { topics: sized, unreachable: missing.flat() };
+  return { topics: sized, unreachable: [...silent].map(brokerName) };
 }
 
 /** The committed size of a topic's segments in the object store. */

@@ -149,7 +149,7 @@ async function changeTopic({ page, visit, admin, cluster, check, openDialog, sub
   await page.getByRole('grid', { name: 'Partitions by broker' }).getByRole('rowheader').nth(2).waitFor();
   await check();
   await openView('Groups');
-  await page.getByText('No group has committed offsets in this topic.').waitFor();
+  await page.getByText('No group reads this topic.').waitFor();
   const consume = ['-b', cluster.bootstrap, '-G', TOPIC, '-X', 'auto.offset.reset=earliest', '-q', '-c', '1', TOPIC];
   await runCommand('kcat', consume);
   const offsets = { name: `groups/${TOPIC}`, topic: `topics/${TOPIC}`, partitionIndexes: [0], offset: '4' };

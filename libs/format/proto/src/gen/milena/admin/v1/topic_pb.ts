@@ -89,16 +89,16 @@ export type Topic = Message<"milena.admin.v1.Topic"> & {
   sizeBytes?: bigint | undefined;
 
   /**
-   * Disk space of all replicas on the brokers that responded, in bytes. Set only by ListTopics with `include_sizes`.
-   * Output only.
+   * Disk space of all replicas, in bytes. Set only by ListTopics with `include_sizes`, and only if every broker with a
+   * replica has responded. Output only.
    *
    * @generated from field: optional int64 disk_bytes = 8;
    */
   diskBytes?: bigint | undefined;
 
   /**
-   * The topic's latest rates of client traffic, on the brokers that responded. Set only by ListTopics with
-   * `include_throughput`. Output only.
+   * The topic's latest rates of client traffic. Set only by ListTopics with `include_throughput`, and only if the leader
+   * of every partition that has one has responded. Output only.
    *
    * @generated from field: milena.admin.v1.Throughput throughput = 9;
    */
@@ -106,8 +106,8 @@ export type Topic = Message<"milena.admin.v1.Topic"> & {
 
   /**
    * The highest lag that a group has in this topic, among the groups that the caller may describe. Set only by
-   * ListTopics with `include_lag`, if a group has committed offsets in the topic and all their lags are known. Output
-   * only.
+   * ListTopics with `include_lag`, if a group reads the topic, all coordinators have responded, and all lags are known.
+   * Output only.
    *
    * @generated from field: optional int64 lag = 10;
    */
@@ -811,7 +811,8 @@ export type Partition = Message<"milena.admin.v1.Partition"> & {
   elrIds: number[];
 
   /**
-   * Offsets and size of the leader's log. Set only with `include_logs`, and only if the leader responded.
+   * Offsets and size of the leader's log. Set only with `include_logs`, and only if the leader responded and its
+   * high watermark is current.
    *
    * @generated from field: milena.admin.v1.PartitionLog log = 10;
    */
