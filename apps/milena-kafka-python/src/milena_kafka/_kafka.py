@@ -159,7 +159,8 @@ class Kafka:
     ) -> Group:
         """Waits until a group is not rebalancing, has exactly `members` members, and a lag of at most `lag` records.
 
-        Without either, it waits for at least one member. Only committed offsets reduce the lag.
+        Without either, it waits for at least one member. Only committed offsets reduce the lag. It covers
+        every topic that the group has subscribed to, also through a member that has left.
         """
         __tracebackhide__ = True
         found = self._call("waitForGroup", group=group, members=members, lag=lag, timeout=timeout)

@@ -45,8 +45,8 @@ export interface Group {
   readonly state: string;
   readonly members: readonly GroupMember[];
   /**
-   * Number of records after the committed offsets, summed over the partitions that the group is assigned or has
-   * committed to.
+   * Number of records after the committed offsets, in all topics that the group has subscribed to or committed in, also
+   * through members that have left. In a partition without a committed offset, all records count.
    */
   readonly lag: number;
 }

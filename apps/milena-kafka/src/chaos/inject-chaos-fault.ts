@@ -121,13 +121,15 @@ async function membersOf({ cluster, request: { body, sender }, partition: at }: 
     at === undefined
       ? memberId === body['memberId']
       : clientId === sender.clientId && partitions[at.topic]?.includes(at.partition) === true;
-  const listed = cluster.servers.map(({ context }) => context.groups.listGroups({ states: ['Stable'], types: [] }));
+  const listed = cluster.servers.map(({ context }) =>
+    context.groups.listGroups({ states: ['Stable'], types: ['classic', 'consumer'] }),
+  );
   const stable = (await Promise.all(listed)).flatMap(({ groups }) => groups.map(({ groupId }) => groupId));
   const described = stable
     .filter((groupId) => at !== undefined || sender.groups.has(groupId))
     .map(async (groupId) => {
-      const { isClassic, members } = await describeGroup(cluster, groupId);
-      return { groupId, isClassic, members: members.filter(isSender) };
+      const { type, members } = await describeGroup(cluster, groupId);
+      return { groupId, isClassic: type === 'classic', members: members.filter(isSender) };
     });
   return (await Promise.all(described)).filter(({ members }) => members.length > 0);
 }

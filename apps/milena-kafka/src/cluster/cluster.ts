@@ -17,6 +17,7 @@ import { BrokerNode } from './broker-node';
 import { NodeIncarnation } from './node-incarnation';
 import { MovableTime } from './movable-time';
 import { CONTROLLER_ID, type ClusterEnvironment } from './node-base';
+import { PastSubscriptions } from './past-subscriptions';
 import { RequestFaults } from './request-faults';
 import { serverConfig } from './server-config';
 import { startController } from './start-controller';
@@ -35,7 +36,8 @@ export class Cluster {
   readonly activity = new Activity();
   readonly trueTime = new MovableTime(() => this.activity.notifyWaiters());
   readonly time = new MovableTime(() => this.activity.notifyWaiters());
-  readonly requestFaults = new RequestFaults(this.trueTime, this.activity);
+  readonly subscriptions = new PastSubscriptions();
+  readonly requestFaults = new RequestFaults(this.trueTime, this.activity, this.subscriptions);
   readonly brokers: BrokerNode[] = [];
   readonly addresses: Addresses;
   readonly security: SecurityOptions;

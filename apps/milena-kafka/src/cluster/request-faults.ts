@@ -14,6 +14,7 @@ import type { Timers } from '@milena/platform';
 import { checkPropertyNames, checkIntegerInRange } from '@milena/seed';
 import type { RequestScope, Scope } from '../api/faults';
 import type { Activity } from './activity';
+import type { PastSubscriptions } from './past-subscriptions';
 import { namesIn, type Names } from './request-names';
 
 /** The effect of a fault on a matching request. */
@@ -81,6 +82,7 @@ export class RequestFaults {
   constructor(
     private readonly timers: Timers,
     private readonly activity: Activity,
+    private readonly subscriptions: PastSubscriptions,
   ) {}
 
   add(api: string, effect: RequestEffect, scope: RequestScope): Pick<Rule, 'hits' | 'undo'> {
@@ -119,8 +121,10 @@ export class RequestFaults {
     this.#remember(from, sender);
     const errorResponse = (error: ErrorName): Frame =>
       api.encodeResponse(apiVersion, correlationId, errorResponseOf(api, apiVersion, request, error));
+    const about = { api: api.name, groupIds: [...sender.groups], coordinators: from.broker.groups };
+    const observed = () => this.subscriptions.around(about, process);
     const carryOut = () =>
-      this.chaos?.intercept({ ...from, api, apiVersion, body: request, sender, errorResponse }, process) ?? process();
+      this.chaos?.intercept({ ...from, api, apiVersion, body: request, sender, errorResponse }, observed) ?? observed();
     // An idle consumer's fetch is nearly always waiting already when a fault is added. A fetch has no side effects, so
     // match it again after it completes.
     const isLookedAtAfter = api.name === 'Fetch' && this.#ruleFor(api.name, sender) === undefined;

@@ -11,13 +11,14 @@ export async function expireMembers(
   groupId: string,
   only: { readonly clientId?: string },
 ): Promise<number> {
-  const { members: all, isClassic } = await describeGroup(cluster, groupId);
+  const { members: all, type } = await describeGroup(cluster, groupId);
+  if (type === 'share' || type === 'streams') throw new Error(`cannot expire a member of ${type} group ${groupId}`);
   const members = all.filter(({ clientId }) => clientId === (only.clientId ?? clientId));
   if (members.length === 0)
     throw new Error(
       `group ${groupId} has no such member; client ids of its members: ${all.map(({ clientId }) => clientId).join(', ') || 'none'}`,
     );
-  await removeMembers(cluster, { groupId, isClassic }, members);
+  await removeMembers(cluster, { groupId, isClassic: type === 'classic' }, members);
   return members.length;
 }
 
@@ -27,7 +28,7 @@ export async function removeMembers(
   { groupId, isClassic }: { readonly groupId: string; readonly isClassic: boolean },
   members: readonly GroupMember[],
 ): Promise<void> {
-  const coordinator = coordinatorOf(cluster, groupId);
+  const coordinator = coordinatorOf(cluster, groupId).groups;
   for (const { memberId, clientId } of members) {
     const { error } = await (isClassic
       ? coordinator.leaveGroup({ groupId, members: [{ memberId }] })

@@ -1,4 +1,4 @@
-import type { GroupCoordinators } from '@milena/broker-server';
+import type { BrokerContext } from '@milena/broker-server';
 import { listOffsets } from '@milena/kafka-protocol';
 import { OFFSETS_TOPIC } from '@milena/metadata';
 import { errorInfo, errorName, type TopicPartition } from '@milena/model';
@@ -29,16 +29,16 @@ export function hasOffsetsTopic(cluster: Cluster): boolean {
   return cluster.image().topicByName(OFFSETS_TOPIC) !== undefined;
 }
 
-/** Returns the coordinator of a group. Throws if no running broker coordinates it. */
-export function coordinatorOf(cluster: Cluster, group: string): GroupCoordinators {
+/** Returns the broker that coordinates a group. Throws if no running broker does. */
+export function coordinatorOf(cluster: Cluster, group: string): BrokerContext {
   const partition = cluster.anyServer.context.groups.partitionFor(group);
-  return cluster.leaderOf({ topic: OFFSETS_TOPIC, partition }).context.groups;
+  return cluster.leaderOf({ topic: OFFSETS_TOPIC, partition }).context;
 }
 
 /** Returns all committed offsets of a group. */
-export async function committedBy(cluster: Cluster, groupId: string): Promise<(TopicPartition & { offset: number })[]> {
+async function committedBy(cluster: Cluster, groupId: string): Promise<(TopicPartition & { offset: number })[]> {
   if (!hasOffsetsTopic(cluster)) return [];
-  const { topics, error } = await coordinatorOf(cluster, groupId).fetchOffsets({ groupId });
+  const { topics, error } = await coordinatorOf(cluster, groupId).groups.fetchOffsets({ groupId });
   if (error !== 'NONE') throw new Error(`cannot read the offsets of ${groupId}: ${error}`);
   return topics.flatMap(({ topic, partitions }) =>
     partitions.map(({ partition, offset }) => ({ topic, partition, offset: Number(offset) })),

@@ -88,5 +88,6 @@ export async function deleteEmptyGroups(cluster: Cluster, only?: readonly string
     await context.groups.deleteGroups(meant.filter(({ state }) => state === 'Empty').map(({ groupId }) => groupId));
     retained.push(...meant.filter(({ state }) => state !== 'Empty').map(({ groupId }) => groupId));
   }
+  cluster.subscriptions.reset(cluster.servers.map(({ context }) => context.groups));
   return retained;
 }
