@@ -9,6 +9,8 @@ import { expect } from '../harness/process.ts';
 export const title =
   'the web console sends a form once, exports every record, searches before a time, and shows time zones';
 export const needs = ['chromium'];
+export const clusterKinds = ['quorum', 'secured'];
+export const gateClusterKinds = ['quorum'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
 

@@ -79,6 +79,7 @@ export const NOT_SECURED = {
     'storage/frozen-directory-on-kafka',
     'storage/frozen-directory-xfs',
     'storage/full-disk',
+    'storage/shutdown-with-many-partitions',
   ],
   'puts proxies between the nodes, whose configuration it writes itself': [
     'mirror/failover-across-slow-link',

@@ -10,7 +10,8 @@ import { DEFAULT_BACKUP, startDirectoryStore } from '../harness/tiered-storage/t
 
 export const title = 'idempotent and transactional producers of librdkafka continue after their topic is restored';
 export const needs = ['python', 'kcat'];
-export const clusterKinds = ['quorum'];
+export const clusterKinds = ['quorum', 'secured'];
+export const gateClusterKinds = ['quorum'];
 export const tier = 'rotation';
 export const timeoutMs = 240_000;
 
