@@ -60,7 +60,7 @@ export const WRITER_BUGS: PatchedBug[] = [
       {
         file: 'queued-file.ts',
         find: 'await changes.barrier(({ node, change }) => node === this.node',
-        insert: 'if (this.slot.file !== undefined) return syncs.run(() => this.#opened().fdatasync());',
+        insert: 'if (this.slot.file !== undefined) return this.owner.runSync(() => this.#opened().fdatasync());',
       },
     ],
   },

@@ -185,9 +185,7 @@ describe('a call that makes no progress (Aiven 820)', () => {
     const closed = nextRequest().then(async ([request, response]) => {
       request.resume();
       response.writeHead(status, { 'content-length': 1_000_000 });
-      const trickle = setInterval(() => response.write(' '), 20);
-      await once(response, 'close');
-      clearInterval(trickle);
+      while (!response.closed) await delay(20, response.write(' '));
     });
     expect(await outcomeOf(call(open(SHORT_TIMEOUT_MS)))).toMatch(/^unavailable: .*no progress/);
     if (server.requests.length > 0) await closed;
@@ -198,7 +196,7 @@ describe('a call that makes no progress (Aiven 820)', () => {
       server.script.push(sendPage);
       const token = `<NextContinuationToken>${server.requests.length}</NextContinuationToken>`;
       const page = `<ListBucketResult><IsTruncated>true</IsTruncated>${token}</ListBucketResult>`;
-      setTimeout(() => response.end(page), 20);
+      void delay(20).then(() => response.end(page));
     };
     server.script.push(sendPage);
     expect(await outcomeOf(open(SHORT_TIMEOUT_MS).list('', undefined, signal))).toMatch(TIMED_OUT);

@@ -11,7 +11,7 @@ export {
   prepareConnections,
 } from './definitions/connection-options';
 export { durationMs, timeoutOption } from './definitions/durations';
-export { pointInTime } from './definitions/iso-time';
+export { isoTime, pointInTime } from './definitions/iso-time';
 export { configValues, keyValues } from './definitions/key-value';
 export { MilenaCommand } from './definitions/milena-command';
 export {

@@ -12,7 +12,7 @@ export { readOnlyMirrorError } from './read-only-mirror-error';
 export { committedPrefix } from './fetch/committed-prefix';
 export { lacksOffsets } from './fetch/lacks-offsets';
 export { isCheckpointDue, mayHaveExpired, type TombstoneKnowledge } from './fetch/tombstone-safety';
-export { MirrorLag, totalLag, type OffsetLag } from './fetch/mirror-lag';
+export { MirrorLag, totalOffsetLag, type OffsetLag } from './fetch/mirror-lag';
 export { positionBeforeDivergence, type FetchPosition } from './fetch/position-before-divergence';
 export { compileLeftOut, compileTopicSelector } from './sync/compile-topic-selector';
 export { offsetToCommit } from './sync/offset-to-commit';

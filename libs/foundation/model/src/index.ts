@@ -64,7 +64,6 @@ export {
 } from './services';
 export { unknownGroupWarning } from './unknown-group-warning';
 export { MILENA_VERSION } from './version';
-export { isoTime } from './iso-time';
 export { isSameList } from './is-same-list';
 export { LOG_LEVELS, parseLogLevel, type LogLevel } from './log-level';
 export { parseQuantity, quantitySyntax, quantityText, unitOfKey, withoutUnit } from './quantity';

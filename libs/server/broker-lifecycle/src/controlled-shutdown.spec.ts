@@ -3,7 +3,8 @@ import { ControlledShutdown } from './controlled-shutdown';
 
 it('waits as long as partitions are handed over, and gives up when that stalls', async () => {
   const time = createVirtualTime();
-  const [onProgress, onGivenUp] = [jest.fn(), jest.fn()];
+  const onProgress = jest.fn();
+  const onGivenUp = jest.fn();
   let remaining = 10;
   const options = { timers: time.timers, stallTimeoutMs: 5_000, remaining: () => remaining, onProgress, onGivenUp };
   const shutdown = new ControlledShutdown(options);

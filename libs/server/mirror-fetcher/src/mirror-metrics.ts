@@ -1,5 +1,5 @@
 import type { MetadataImage } from '@milena/metadata';
-import { totalLag, type OffsetLag } from '@milena/mirror';
+import { totalOffsetLag, type OffsetLag } from '@milena/mirror';
 import { groupBy } from '@milena/model';
 import type { Meter, MetricSample } from '@milena/platform';
 import type { LinkFetcher } from './link-fetcher';
@@ -24,7 +24,7 @@ export function registerMirrorMetrics(meter: Meter, { image, links, partitions }
   meter.gauge(
     'milena_mirror_lag_records',
     'Offsets that the source had at its last response and the mirror has not committed, in the partitions that this broker leads.',
-    byTopic((ofTopic) => totalLag(ofTopic.map(offsetLagOf))),
+    byTopic((ofTopic) => totalOffsetLag(ofTopic.map(offsetLagOf))),
   );
   meter.gauge(
     'milena_mirror_lag_seconds',

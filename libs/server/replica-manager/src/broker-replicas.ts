@@ -137,10 +137,9 @@ export class BrokerReplicas implements ReplicaManager {
     const { clock, timers, random, compressor, logger, tracer, meter } = platform;
     const { nodeId, limits, server } = config;
     this.#isRackAware = (server.string('replica.selector.class') ?? '') !== '';
-    this.#throttles = {
-      leader: new ReplicationThrottles({ clock, timers, logger, meter, side: 'leader' }),
-      follower: new ReplicationThrottles({ clock, timers, logger, meter, side: 'follower' }),
-    };
+    const throttlesOf = (side: 'leader' | 'follower') =>
+      new ReplicationThrottles({ clock, timers, logger, meter, side });
+    this.#throttles = { leader: throttlesOf('leader'), follower: throttlesOf('follower') };
     this.#hosted = new HostedPartitions(image);
     this.mirrors = new MirrorLeaders(this.#hosted);
     this.logs = createReplicaLogs(this.#hosted);

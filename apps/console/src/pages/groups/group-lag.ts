@@ -1,4 +1,4 @@
-import { lagByTopic, totalLag } from '@milena/model';
+import { lagByTopic, totalLag } from '@milena/model/group-lag';
 import type { GroupOffset } from '@milena/proto/admin/group';
 import type { Sample } from '../../charts/samples';
 import { topicOf } from '../../cluster/topic-of';

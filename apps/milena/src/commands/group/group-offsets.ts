@@ -1,4 +1,4 @@
-import { CommandFailure, partitionNumber, printRows, type Column } from '@milena/cli-runtime';
+import { CommandFailure, isoTime, partitionNumber, printRows, type Column } from '@milena/cli-runtime';
 import {
   kafkaFailure,
   LOG_ENDS,
@@ -12,7 +12,6 @@ import {
   checkOffsetReached,
   clampOffset,
   errorName,
-  isoTime,
   outOfRangeWarnings,
   unknownGroupWarning,
   type RequestedOffset,

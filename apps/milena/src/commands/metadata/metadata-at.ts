@@ -1,7 +1,6 @@
-import { CommandFailure, dataText, type OutputFormat } from '@milena/cli-runtime';
+import { CommandFailure, dataText, isoTime, type OutputFormat } from '@milena/cli-runtime';
 import { imageRecords } from '@milena/metadata';
 import { metadataAt, shownFields, type HistoryPoint, type MetadataMoment } from '@milena/metadata-history';
-import { isoTime } from '@milena/model';
 import { reportTime } from '../report-time';
 import { logFailure } from './metadata-records';
 import { storagePlatform } from '../storage/storage-platform';

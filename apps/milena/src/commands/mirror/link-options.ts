@@ -1,5 +1,4 @@
-import { count, durationMs } from '@milena/cli-runtime';
-import { isoTime } from '@milena/model';
+import { count, durationMs, isoTime } from '@milena/cli-runtime';
 import { Option, type Command } from 'commander';
 import { byteRate } from '../byte-rate';
 import { reportTime } from '../report-time';

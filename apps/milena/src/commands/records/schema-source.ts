@@ -2,6 +2,7 @@ import { CommandFailure } from '@milena/cli-runtime';
 import { registryConnection, type RegistryFlags } from '@milena/cli-runtime/kafka';
 import { failure } from '@milena/model';
 import type { SchemaSource } from '@milena/platform';
+import { readCaFile } from '@milena/tls';
 
 const LOOKUP_TIMEOUT_MS = 5_000;
 const NO_REGISTRY = 'no schema registry is known; pass --schema-registry, or set admin.servers in the profile';
@@ -16,14 +17,13 @@ export async function schemaSourceOf(flags: RegistryFlags): Promise<SchemaSource
     return async (locator) => (await import('./gateway-schema-source.js')).gatewaySchemaSource(gateway)(locator);
   }
   const { createRestSchemaSource } = await import('@milena/schema-registry-rest');
-  const ca = registry.caFile ? await readCa(registry.caFile) : undefined;
+  const ca = registry.caFile ? readCa(registry.caFile) : undefined;
   const source = createRestSchemaSource({ ...registry, ca, timeoutMs: LOOKUP_TIMEOUT_MS });
   if (!source.ok) throw new CommandFailure(2, `the URL of the schema registry ${source.error.message}`);
   return source.value;
 }
 
-async function readCa(file: string): Promise<string> {
-  const { readCaFile } = await import('@milena/tls');
+function readCa(file: string): string {
   try {
     return readCaFile(file);
   } catch (error) {

@@ -1,6 +1,6 @@
-import { CommandFailure } from '@milena/cli-runtime';
+import { CommandFailure, isoTime } from '@milena/cli-runtime';
 import { LOG_ENDS, readRecords, type Fetcher } from '@milena/kafka-client';
-import { isoTime, success, type Result, type TopicPartition } from '@milena/model';
+import { success, type Result, type TopicPartition } from '@milena/model';
 
 /** The start position in a partition: an absolute offset, a time, or a distance from the log start or log end. */
 export type StartOffset =

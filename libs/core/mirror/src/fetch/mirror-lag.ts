@@ -9,7 +9,7 @@ export interface OffsetLag {
 }
 
 /** Adds up the lag of partitions. It is undefined if one is unknown, and instead of a 0 that may be out of date. */
-export function totalLag(partitions: readonly OffsetLag[]): number | undefined {
+export function totalOffsetLag(partitions: readonly OffsetLag[]): number | undefined {
   let total = 0;
   for (const { lastKnown } of partitions) {
     if (lastKnown === undefined) return undefined;

@@ -1,5 +1,5 @@
 import { isReadOnlyMirror, type MetadataImage } from '@milena/metadata';
-import { totalLag, type LinkTopic, type OffsetLag } from '@milena/mirror';
+import { totalOffsetLag, type LinkTopic, type OffsetLag } from '@milena/mirror';
 import { NO_NODE } from '@milena/model';
 import { indexesOf } from './link-scope';
 import type { MirrorStatus } from './mirror-status';
@@ -50,7 +50,7 @@ export function partitionProgress(
     endOffset,
     stableOffset: known(isReadOnly ? live?.lastStableOffset : cutover?.mirrorStableOffset),
     sourceEndOffset,
-    lag: totalLag(partitionLags),
+    lag: totalOffsetLag(partitionLags),
     partitionLags,
     // A leader that has never reached the source cannot know that it is caught up.
     lagMs: live?.lagMs === 0 && live.sourceEndOffset < 0 ? undefined : live?.lagMs,
@@ -76,7 +76,7 @@ export function totalProgress(parts: readonly MirrorProgress[]): Omit<MirrorProg
   const partitionLags = parts.flatMap((part) => part.partitionLags);
   const hasLagMs = parts.every(({ lagMs }) => lagMs !== undefined);
   return {
-    lag: totalLag(partitionLags),
+    lag: totalOffsetLag(partitionLags),
     partitionLags,
     lagMs: hasLagMs ? parts.reduce((most, { lagMs = 0 }) => Math.max(most, lagMs), 0) : undefined,
     stoppedPartitionCount: sum('stoppedPartitionCount'),

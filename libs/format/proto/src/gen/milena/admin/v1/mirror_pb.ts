@@ -316,7 +316,7 @@ export type MirrorLink = Message<"milena.admin.v1.MirrorLink"> & {
   readOnlyTopicCount: number;
 
   /**
-   * Sum of the `lag` of the read-only topics; unset if one of them is unknown.
+   * Total lag of the read-only partitions; unset if one is unknown, or if a total of 0 may be out of date.
    *
    * @generated from field: optional int64 lag = 9;
    */
@@ -490,7 +490,7 @@ export type MirrorTopic = Message<"milena.admin.v1.MirrorTopic"> & {
   partitionCount: number;
 
   /**
-   * Sum of the `lag` of the partitions; unset if one of them is unknown.
+   * Total lag of the partitions; unset if one is unknown, or if a total of 0 may be out of date.
    *
    * @generated from field: optional int64 lag = 6;
    */
@@ -666,8 +666,8 @@ export type MirrorPartition = Message<"milena.admin.v1.MirrorPartition"> & {
   sourceEndOffset?: bigint | undefined;
 
   /**
-   * Number of offsets from `end_offset` to `source_end_offset`; unset if one of them is unknown. While the source cannot
-   * be reached, and after a failover, it is the last known lag: the source may have had more.
+   * Number of offsets from `end_offset` to `source_end_offset`; unset if one of them is unknown. While the partition does
+   * not fetch, and after a failover, the source may have more: it is then the last known lag, and unset instead of 0.
    *
    * @generated from field: optional int64 lag = 7;
    */
