@@ -79,12 +79,12 @@ describe('the trace of a produce with acks=all', () => {
     ]);
   });
 
-  test('ends when the broker loses leadership', async () => {
+  test('ends when the next leader does not commit the records in time', async () => {
     const { fixture, produce } = await tracedReplicas();
     fixture.kill(3);
     const { outline, spans } = produce();
     fixture.changePartition({ leader: 2 });
-    await fixture.time.advance(100);
+    await fixture.time.advance(3_000);
     expect(outline()).toContain('  1: wait for replication [NOT_LEADER_OR_FOLLOWER]');
     expect(spans().filter(({ endMs }) => endMs === undefined)).toEqual([]);
   });
