@@ -5,7 +5,7 @@ import { startLoad, type Load } from '../harness/clients/load.ts';
 import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { startCombinedNodes } from '../harness/combined-nodes.ts';
 import { mountFreezableDisk } from '../harness/freezable-disk.ts';
-import { expect, until } from '../harness/process.ts';
+import { expect, run as runProgram, until } from '../harness/process.ts';
 
 export const title =
   'clients fail over from a broker,controller node while its only disk is frozen, and no record is duplicated';
@@ -40,8 +40,12 @@ function freeze(cluster: Cluster, disk: Disk, load: Load, note: Note) {
       return new Set(later.map(({ partition }) => partition)).size === partitions;
     });
     note(`the producer has resumed after ${elapsed()}`);
-    await readAll(address, topic);
-    note(`a consumer that bootstraps from node ${id} has read the topic after ${elapsed()}`);
+    // kcat never reaches the end of a partition that is being written, so it waits for one new record instead.
+    for (let partition = 0; partition < partitions; partition += 1) {
+      const next = ['-C', '-t', topic, '-p', `${partition}`, '-o', 'end', '-c', '1'];
+      await runProgram('kcat', ['-b', address, ...next], { timeoutMs: failoverMsMax });
+    }
+    note(`a consumer that bootstraps from node ${id} has read each partition after ${elapsed()}`);
   });
 }
 
