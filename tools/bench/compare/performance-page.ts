@@ -3,7 +3,7 @@
 import { decisiveRounds, equalWithinPercent, figuresTable } from './tables.ts';
 import type { Workload, Figures } from './workloads.ts';
 
-/** When and where a benchmark was measured. */
+/** When and where a benchmark was measured. The date and the commit stay in the stored results, off the page. */
 export interface Conditions {
   date: string;
   commit: string;
@@ -35,7 +35,7 @@ const method = `## Method and limits
 - **Neither system is tuned.** Both run combined broker and controller nodes, and all traffic uses the loopback interface. CPU and memory are those of the server processes. Kafka has the 1 GiB heap of its start script, which largely determines its memory use.
 - **Few cores probably favor Milena,** because Kafka's threads compete for them with its JIT compiler and garbage collector.`;
 
-/** These benchmarks store no results. Copy the figures from their output. */
+// The benchmarks of the next three sections store no results. Copy the figures from their output.
 const tieredStorage = `## Tiered storage
 
 Milena only, with SeaweedFS on the same two cores as the object store. The baseline of the producer is a topic without uploads, and that of the consumer is a plain download of the same objects.
@@ -48,7 +48,30 @@ Milena only, with SeaweedFS on the same two cores as the object store. The basel
 
 The producer's baseline varies too much to show what uploads cost: its two best rounds of eight had about half the p99 of the tiered topic, and three rounds exceeded 100 ms for an unknown reason.
 
-Measured on 2027-01-08 at commit 1bb1715c8. To repeat: \`npm run bench -- tiered-upload\` and \`npm run bench -- tiered-read\`.`;
+To repeat: \`npm run bench -- tiered-upload\` and \`npm run bench -- tiered-read\`.`;
+
+const memory = `## Memory
+
+Milena only, with one log directory, and a few partitions and groups. [Hardware and sizing](../operate/hardware-and-sizing.md#memory) lists what to add.
+
+| state | resident memory of one process, MiB |
+| --- | --- |
+| broker and controller, idle | about 165 |
+| broker and controller, after a produce benchmark | 250 to 290 |
+| broker, controller, gateway and shim with TLS, under a flood of wrong passwords | about 300 |
+
+To repeat: read \`VmRSS\` in \`/proc/PID/status\` of a node. \`npm run bench -- attacks\` prints it for the flood.`;
+
+const millionPartitions = `## A million partitions
+
+Milena only: three controllers hold the metadata of one million partitions, and the brokers are stubs without logs.
+
+| measurement | seconds |
+| --- | --- |
+| controller failover | at most 0.5 |
+| a restarted controller catches up | 10 to 15 |
+
+To repeat: \`npm run bench -- controller-scale\`.`;
 
 const reproduction = `## Reproduce the results
 
@@ -56,14 +79,11 @@ You need Linux, Java, Maven, kcat, a C compiler and librdkafka's headers. Stop o
 
 [tools/bench](../../tools/bench) has more benchmarks, such as \`compare latency\`, \`tls\`, \`mirror\`, \`schema-registry\` and \`zookeeper\`.`;
 
-function conditions(
-  command: string,
-  { date, commit, machine, versions, loadAverage, kafkaWarmUpSeconds, rounds }: Conditions,
-) {
+function conditions(command: string, { machine, versions, loadAverage, kafkaWarmUpSeconds, rounds }: Conditions) {
   const software = Object.entries(versions).map((nameAndVersion) => nameAndVersion.join(' '));
   const load = loadAverage === undefined ? '' : ` The load average was ${loadAverage} before the run.`;
   const warmUp = kafkaWarmUpSeconds === undefined ? '' : ` Kafka warmed up for ${kafkaWarmUpSeconds} seconds.`;
-  return `Measured on ${date} at commit ${commit}, in ${rounds} rounds, on ${machine}, with ${software.join(', ')}.${warmUp}${load} To repeat: \`npm run bench -- ${command}\`.`;
+  return `Measured in ${rounds} rounds on ${machine}, with ${software.join(', ')}.${warmUp}${load} To repeat: \`npm run bench -- ${command}\`.`;
 }
 
 /** Returns the page's Markdown, and the contents of its files in docs/images by name. */
@@ -74,6 +94,6 @@ export function performancePage(measured: Section[]) {
     Object.assign(images, rendered.images);
     return [`## ${workload.title}`, workload.description, rendered.text, conditions(command, results)].join('\n\n');
   });
-  const parts = [introduction, method, ...sections, tieredStorage, reproduction];
+  const parts = [introduction, method, ...sections, tieredStorage, memory, millionPartitions, reproduction];
   return { page: `${parts.join('\n\n')}\n`, images };
 }
