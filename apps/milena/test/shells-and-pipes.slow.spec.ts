@@ -11,7 +11,16 @@ jest.setTimeout(180_000);
 
 const MILENA = `${shellWord(process.execPath)} ${shellWord(bundle('milena'))}`;
 const ESCAPE_GROUP = 'title\x1b]0;owned\x07';
-const GROUPS = ['team$(touch${IFS}ran)', 'old billing', "it's \\'; touch ran #", 'eu:`touch ran` *', ESCAPE_GROUP];
+const GROUPS = [
+  'team$(touch${IFS}ran)',
+  'old billing',
+  "it's \\'; touch ran #",
+  'eu:`touch ran` *',
+  ESCAPE_GROUP,
+  'say !! "$(touch ran)"',
+  'twin$(touch ran)1',
+  'twin$(touch ran)2',
+];
 /** bash is everywhere. zsh and fish are tested where they are installed. */
 const SHELLS = [
   ['bash', 'bash --norc', `source <(${MILENA} completion bash); milena() { printf '%s\\n' "$@" >> words; }`],
@@ -89,6 +98,33 @@ describe.each(SHELLS)('%s', (shell, command, setUp) => {
     writeFileSync(join(dir, 'quoted'), `printf '%s\\n' ${texts.map(shellWord).join(' ')}\n`);
     expect((await sh(`${shell} quoted`)).stdout).toBe(`${texts.join('\n')}\n`);
   });
+});
+
+it('completes a name inside an open quote in bash, and runs no part of it', async () => {
+  const [, command = '', setUp] = SHELLS[0] ?? [];
+  const cases = [
+    ['"te\t', 0],
+    ['"team\t', 0],
+    ['"team\\$\t', 0],
+    ['team"\t', 0],
+    ['"old\t', 1],
+    ['"it\t', 2],
+    ["'it\t", 2],
+    ["it'\t", 2],
+    ['"eu\t', 3],
+    ['"say\t', 5],
+    ["'say\t", 5],
+    ['"tw\t2\t', 7],
+    // Ctrl-B moves the cursor before the closing quote.
+    ['"te"\x02\t', 0],
+  ] as const;
+  for (const file of ['words', 'ran']) rmSync(join(dir, file), { force: true });
+  const lines = [setUp, ...cases.map(([keys]) => `milena group describe ${keys}`), 'exit'];
+  // Ctrl-D ends a shell that still waits for a closing quote.
+  await inTerminal(command, `${lines.join('\n')}\n\x04\x04`);
+  expect(existsSync(join(dir, 'ran'))).toBe(false);
+  const expected = cases.map(([, index]) => `group\ndescribe\n${GROUPS[index]}\n`);
+  expect(readFileSync(join(dir, 'words'), 'utf8')).toBe(expected.join(''));
 });
 
 it('escapes a record for a terminal, and not for a pipe', async () => {
