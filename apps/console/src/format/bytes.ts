@@ -1,5 +1,3 @@
-/** Control characters other than tab and line ends, and characters that are invisible or reverse the text after them. */
-const HIDDEN = /[^\P{Cc}\t\n\r]|[\u200b\u202a-\u202e\u2066-\u2069\ufeff]/gu;
 const HEX_LINE_BYTES = 16;
 
 /** Decodes UTF-8. Invalid bytes become U+FFFD, and a byte order mark is retained. */
@@ -10,11 +8,6 @@ export function decodeText(bytes: Uint8Array): string {
 /** Whether decoded text has neither invalid bytes nor control characters other than tab and line ends. */
 export function isPrintable(text: string): boolean {
   return !/[^\P{Cc}\t\n\r]|\ufffd/u.test(text);
-}
-
-/** Replaces each character that would be invisible or misleading by its `\uXXXX` escape. */
-export function escapeHidden(text: string): string {
-  return text.replace(HIDDEN, (hidden) => `\\u${hidden.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 /** Bytes as pairs of hex digits, e.g. `00 ff`. */

@@ -1,7 +1,8 @@
 import { isJson, jsonTokens } from '@milena/model/json-tokens';
+import { printableLines } from '@milena/model/untrusted-text';
 import { useMemo, useState, type ReactNode } from 'react';
 import { ToggleButton, ToggleButtonGroup } from 'react-aria-components';
-import { decodeText, escapeHidden, hexDump, isPrintable } from '../format/bytes';
+import { decodeText, hexDump, isPrintable } from '../format/bytes';
 import { formatBytes } from '../format/numbers';
 import { Button } from './button';
 import './bytes-view.css';
@@ -83,11 +84,11 @@ function render(format: Format, bytes: Uint8Array, text: string): { shown: React
   if (format === 'Hex')
     return { shown: hexDump(bytes.subarray(0, SHOWN_HEX_BYTES_MAX)), isCut: bytes.length > SHOWN_HEX_BYTES_MAX };
   if (format === 'Text')
-    return { shown: escapeHidden(text.slice(0, SHOWN_CHARACTERS_MAX)), isCut: text.length > SHOWN_CHARACTERS_MAX };
+    return { shown: printableLines(text.slice(0, SHOWN_CHARACTERS_MAX)), isCut: text.length > SHOWN_CHARACTERS_MAX };
   const shown: ReactNode[] = [];
   let left = SHOWN_CHARACTERS_MAX;
   for (const token of jsonTokens(text)) {
-    const part = escapeHidden(token.text.slice(0, left));
+    const part = printableLines(token.text.slice(0, left));
     shown.push(
       token.kind === 'punctuation' ? (
         part

@@ -1,6 +1,6 @@
+import { printableLines } from '@milena/model/untrusted-text';
 import { structuredPatch } from 'diff';
 import { useMemo, type ReactNode } from 'react';
-import { escapeHidden } from '../../format/bytes';
 import { Empty } from '../../ui/notices';
 
 const CONTEXT_LINES = 6;
@@ -24,7 +24,7 @@ export function TextDiff({ from, to }: { readonly from: string; readonly to: str
         const Line = line.startsWith('+') ? 'ins' : line.startsWith('-') ? 'del' : 'span';
         return (
           <Line key={index} className={line.startsWith('@') ? 'muted' : undefined}>
-            {escapeHidden(line)}
+            {printableLines(line)}
           </Line>
         );
       })}

@@ -1,5 +1,6 @@
+import { printableLines } from '@milena/model/untrusted-text';
 import { DecodedFormat, type DecodedData, type Record as KafkaRecord } from '@milena/proto/admin/record';
-import { escapeHidden, formatHex } from '../../../format/bytes';
+import { formatHex } from '../../../format/bytes';
 
 const PREVIEW_CHARACTERS = 200;
 const PREVIEW_BYTES = 48;
@@ -26,7 +27,7 @@ export function positionOf({ partitionIndex, offset }: Pick<KafkaRecord, 'partit
 /** The beginning of text, or of bytes in hex. */
 export function preview(data: string | Uint8Array): string {
   const isText = typeof data === 'string';
-  const start = isText ? escapeHidden(data.slice(0, PREVIEW_CHARACTERS)) : formatHex(data.subarray(0, PREVIEW_BYTES));
+  const start = isText ? printableLines(data.slice(0, PREVIEW_CHARACTERS)) : formatHex(data.subarray(0, PREVIEW_BYTES));
   return data.length > (isText ? PREVIEW_CHARACTERS : PREVIEW_BYTES) ? `${start}…` : start;
 }
 
