@@ -18,6 +18,9 @@ export const STREAMS_VERSION_FEATURE = 'streams.version';
 /** The feature that allows tiered topics, and their records in the metadata log. Not in Apache Kafka. */
 export const REMOTE_STORAGE_FEATURE = 'remote.storage.version';
 
+/** The level of remote.storage.version from which snapshots and recovery points have the definitions of deleted topics. */
+export const DELETED_DEFINITIONS_LEVEL = 2;
+
 /** The feature that allows mirror links and mirror topics. Not in Apache Kafka. */
 export const MIRROR_FEATURE = 'mirror.version';
 
@@ -34,7 +37,7 @@ export const MIRROR_FEATURE = 'mirror.version';
  * counter of a znode.
  * - acl.version (Milena only): 1 allows ACLs, 2 ACLs with a CIDR host (in Kafka: metadata.version 4.4-IV1), 3
  * ACLs on the subjects of the schema registry.
- * - remote.storage.version (Milena only): 1 allows tiered topics.
+ * - remote.storage.version (Milena only): 1 allows tiered topics, 2 the definitions of deleted topics.
  * - mirror.version (Milena only): 1 allows mirror links and mirror topics.
  */
 export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
@@ -47,6 +50,6 @@ export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
   { name: STREAMS_VERSION_FEATURE, minLevel: 0, maxLevel: 1 },
   { name: 'znodes.version', minLevel: 0, maxLevel: 2 },
   { name: 'acl.version', minLevel: 0, maxLevel: 3 },
-  { name: REMOTE_STORAGE_FEATURE, minLevel: 0, maxLevel: 1 },
+  { name: REMOTE_STORAGE_FEATURE, minLevel: 0, maxLevel: DELETED_DEFINITIONS_LEVEL },
   { name: MIRROR_FEATURE, minLevel: 0, maxLevel: 1 },
 ];

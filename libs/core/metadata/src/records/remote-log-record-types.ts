@@ -11,7 +11,9 @@ import {
 } from '@milena/proto/metadata/remote_log_records';
 import { recordMessage } from '../codec/record-message';
 import { longFromWire, offsetFromWire } from '../codec/wire-values';
+import { DELETED_DEFINITIONS_LEVEL, REMOTE_STORAGE_FEATURE } from '../supported-features';
 import type { TopicsDelta } from '../topics-delta';
+import type { FeatureParts } from './feature-record-types';
 import type { PartTable, RecordTypes } from './record-type';
 import { sortedBy } from './sorted-by';
 
@@ -76,7 +78,7 @@ export interface RemoteTombstoneRecord {
   readonly type: 'RemoteTombstoneRecord';
   readonly topicId: Uuid;
   readonly name: string;
-  /** If set, the record is an entry of `deletedDefinitions` instead. Earlier versions would stop at a new record type. */
+  /** If set, the record is an entry of `deletedDefinitions` instead. */
   readonly definition?: DeletedDefinition;
 }
 
@@ -99,7 +101,7 @@ export interface RemoteLogParts {
   deletedDefinitions: Map<Uuid, { readonly name: string; readonly definition: DeletedDefinition }>;
 }
 
-export interface RemoteLogDraft extends RemoteLogParts {
+export interface RemoteLogDraft extends RemoteLogParts, FeatureParts {
   readonly topics: TopicsDelta;
   readonly changedRemoteLogs: globalThis.Map<Uuid, Set<number>>;
 }
@@ -291,12 +293,13 @@ export const REMOTE_LOG_PARTS: PartTable<RemoteLogParts, AnyRemoteLogRecord> = {
   },
 };
 
-/** Retains the definition of a deleted topic for the next recovery point, if the cluster makes points. */
+/** Retains the definition of a deleted topic for the next recovery point, if the cluster makes points and its feature level allows it. */
 export function retainDefinition(
   draft: RemoteLogDraft,
   { id, name }: { readonly id: Uuid; readonly name: string },
   { configs, ...size }: Omit<TopicDefinition, 'configs'> & { readonly configs: Map<string, string> | undefined },
 ): void {
+  if ((draft.features.get(REMOTE_STORAGE_FEATURE) ?? 0) < DELETED_DEFINITIONS_LEVEL) return;
   const begunPoint = draft.remoteStorage?.recoveryPoints?.begun;
   if (begunPoint === undefined || draft.deletedDefinitions.size >= DEFINITIONS_MAX) return;
   const definition = { ...size, configs: Object.fromEntries(sortedBy(configs ?? [], ([key]) => key)), begunPoint };

@@ -33,7 +33,7 @@ export class TieredFixture extends BrokerFixture {
       ...options.config,
     };
     super({ ...options, config });
-    this.log.append([{ type: 'FeatureLevelRecord', name: REMOTE_STORAGE_FEATURE, featureLevel: 1 }]);
+    this.log.append([{ type: 'FeatureLevelRecord', name: REMOTE_STORAGE_FEATURE, featureLevel: 2 }]);
   }
 
   /** Starts brokers, and creates `TOPIC` as a tiered topic with a replica on each. */

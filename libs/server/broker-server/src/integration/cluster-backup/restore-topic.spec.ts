@@ -394,6 +394,18 @@ describe.each([
     expect(cluster.log.image.deletedDefinitions.size).toBe(0);
   });
 
+  it('is as a point has it below remote.storage.version 2, where no definition is stored', async () => {
+    const cluster = await runningCluster();
+    cluster.log.append([
+      { type: 'FeatureLevelRecord', name: 'remote.storage.version', featureLevel: 1 },
+      { type: 'RemoveTopicRecord', topicId },
+    ]);
+    expect(cluster.log.image.deletedDefinitions.size).toBe(0);
+    await cluster.makePoint();
+    expect((await cluster.restore({ topic })).error).toBeUndefined();
+    expect(await cluster.records(topic)).toEqual(records);
+  });
+
   it.each(['retention.ms', 'retention.bytes'])('keeps what exceeds %s until retention is resumed', async (key) => {
     const cluster = await runningCluster();
     cluster.log.append([
