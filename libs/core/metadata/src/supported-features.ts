@@ -33,10 +33,8 @@ export const MIRROR_FEATURE = 'mirror.version';
  * - group.version: 1 enables the KIP-848 protocol.
  * - share.version: 1 enables share groups (KIP-932), 2 their dead-letter queues (KIP-1191).
  * - streams.version: 1 enables streams groups (KIP-1071).
- * - znodes.version (Milena only): 1 allows znodes and ZooKeeper sessions in the metadata log, 2 raising the sequence
- * counter of a znode.
- * - acl.version (Milena only): 1 allows ACLs, 2 ACLs with a CIDR host (in Kafka: metadata.version 4.4-IV1), 3
- * ACLs on the subjects of the schema registry.
+ * - znodes.version (Milena only): 1 allows znodes and ZooKeeper sessions in the metadata log; 2 has no effect.
+ * - acl.version (Milena only): no level has an effect. Clusters have stored the levels, so they stay supported.
  * - remote.storage.version (Milena only): 1 allows tiered topics, 2 the definitions of deleted topics.
  * - mirror.version (Milena only): 1 allows mirror links and mirror topics.
  */

@@ -14,7 +14,7 @@ export {
 export { enumField, type ListFields } from './lists/list-field';
 export { listQuery, type ListQuery, type QueryFields } from './lists/list-query';
 export { invalidField } from './requests/invalid-field';
-export { isNumberKey, pageOf, requestedPage, totalOf, type PageFields } from './requests/paging';
+export { isNumberKey, pageOf, requestedPage, type PageFields } from './requests/paging';
 export { createRequestValidator, validated, type ValidateRequest } from './requests/request-validator';
 export {
   brokerName,

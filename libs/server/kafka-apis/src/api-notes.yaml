@@ -133,7 +133,7 @@ served:
     notes: Same notes as SaslHandshake
   DescribeAcls:
     notes: >-
-      Returns SECURITY_DISABLED without `authorizer.class.name`. ACL changes need `acl.version` 1, and CIDR hosts need version 2. ACLs on the schema registry's subjects are not visible here. At
+      Returns SECURITY_DISABLED without `authorizer.class.name`. ACLs on the schema registry's subjects are not visible here. At
       most 100,000 ACLs
   CreateAcls:
     notes: Same notes as DescribeAcls

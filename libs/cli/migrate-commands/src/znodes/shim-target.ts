@@ -4,7 +4,7 @@ import { parentPath } from '@milena/metadata';
 import { callTo, type ZookeeperCall, type ZookeeperError } from '@milena/zookeeper';
 import type { ZookeeperSession } from '@milena/zookeeper-driver';
 
-const UPGRADE = 'run milena features upgrade znodes.version=2 once every node runs this version';
+const UPGRADE = 'that milena features describe shows znodes.version above 0';
 
 /** Errors that concern one znode. Any other error ends the command. */
 const REJECTIONS: readonly ZookeeperError[] = ['BadArguments', 'InvalidACL', 'NodeExists', 'NoNode', 'BadVersion'];

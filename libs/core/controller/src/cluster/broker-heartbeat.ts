@@ -42,7 +42,7 @@ export interface BrokerHeartbeatResponse {
   readonly shouldShutDown: boolean;
   /** Metadata offset that every broker with tiered storage has applied; -1 if unknown, absent without such brokers. */
   readonly tieredBrokersMetadataOffset?: number;
-  /** The controller's terms for fast fencing (decision 69); absent from versions without it. */
+  /** The controller's terms for fast fencing (decision 69); absent if it has just lost its leadership. */
   readonly fastFencing?: {
     readonly controllerEpoch: number;
     /** Time without a heartbeat after which the controller fences a consenting broker; 0 if it never does. */

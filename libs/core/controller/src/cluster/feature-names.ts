@@ -7,5 +7,5 @@ export const KRAFT_VERSION_FEATURE = 'kraft.version';
 /** The feature that allows znode and ZooKeeper session records in the metadata log at level 1. Not in Apache Kafka. */
 export const ZNODES_FEATURE = 'znodes.version';
 
-/** The feature that allows ACL records in the metadata log at level 1. */
+/** The feature of ACL records. Clusters have stored its levels, but this version writes every ACL at each of them. */
 export const ACL_FEATURE = 'acl.version';

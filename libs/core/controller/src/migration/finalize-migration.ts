@@ -14,7 +14,7 @@ const WHY_NOT = {
 };
 
 /**
- * Ends the dual write, after which there is no way back to ZooKeeper. Enables acl.version, which ACLs need in KRaft mode;
+ * Ends the dual write, after which there is no way back to ZooKeeper. Sets acl.version, as the log has ACLs;
  * the features that change the behaviour for clients stay off until the operator enables them. Writes nothing if the
  * migration is finalized already. Fails with INVALID_REQUEST unless every broker is in KRaft mode.
  */

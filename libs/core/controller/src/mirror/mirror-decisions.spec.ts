@@ -175,12 +175,10 @@ describe('a request with several items', () => {
   });
 
   it.each([
-    [MIRROR_REPORTS_MAX, 1, 'ok'],
-    [MIRROR_REPORTS_MAX + 1, 1, 'INVALID_REQUEST'],
-    [1, 0, 'UNSUPPORTED_VERSION'],
-  ])('with %d ACLs at acl.version %d returns %s', (count, featureLevel, code) => {
+    [MIRROR_REPORTS_MAX, 'ok'],
+    [MIRROR_REPORTS_MAX + 1, 'INVALID_REQUEST'],
+  ])('with %d ACLs returns %s', (count, code) => {
     const cluster = new Cluster();
-    cluster.append([{ type: 'FeatureLevelRecord', name: 'acl.version', featureLevel }]);
     const entry = { principal: 'User:alice', host: '*', operation: 'READ', permissionType: 'ALLOW' } as const;
     const acls = times(
       count,

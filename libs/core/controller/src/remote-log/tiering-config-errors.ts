@@ -109,7 +109,7 @@ function unavailableReason(image: MetadataImage): string | undefined {
   if (lacking.length > 0)
     return `${SYSTEM_DISABLED} Restart these brokers with remote.log.storage.system.enable=true: ${lacking.join(', ')}.`;
   if (image.featureLevel(REMOTE_STORAGE_FEATURE) > 0) return undefined;
-  return `Tiered storage requires a feature level: run \`milena features upgrade ${REMOTE_STORAGE_FEATURE}=1\`.`;
+  return `Tiered storage requires a feature level: run \`milena features upgrade ${REMOTE_STORAGE_FEATURE}=2\`.`;
 }
 
 function findTieredTopic(image: MetadataImage, matches: (name: string) => boolean): string | undefined {

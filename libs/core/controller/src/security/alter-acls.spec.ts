@@ -37,8 +37,11 @@ describe('alterAcls', () => {
     expect(scenario.image.acls.size).toBe(0);
   });
 
-  it('writes no record that older versions cannot read', () => {
-    expect(alter(new Scenario({}, { elr: false }), { creations: [reads('a')] })).toBe('UNSUPPORTED_VERSION');
+  it('accepts every kind of ACL in a cluster whose acl.version was never raised', () => {
+    const scenario = new Scenario({}, { elr: false });
+    expect(scenario.image.featureLevel('acl.version')).toBe(0);
+    expect(alter(scenario, { creations: [{ ...reads('a'), host: '10.0.0.0/8' }, onSubject] })).toEqual([]);
+    expect(scenario.image.acls.size).toBe(2);
   });
 
   it('accepts in ZooKeeper mode only what the znodes of Kafka 3.9 can hold', () => {
@@ -51,24 +54,6 @@ describe('alterAcls', () => {
     ])
       expect(alter(scenario, { creations: [acl] })).toBe('INVALID_REQUEST');
     expect(alter(scenario, { creations: ['*', 'é .'].map(reads) })).toEqual([]);
-  });
-
-  it('accepts a CIDR host from acl.version 2 on', () => {
-    const scenario = new Scenario({}, { elr: false });
-    const creations = [{ ...reads('a'), host: '10.0.0.0/8' }];
-    scenario.append([{ type: 'FeatureLevelRecord', name: 'acl.version', featureLevel: 1 }]);
-    expect(alter(scenario, { creations })).toBe('UNSUPPORTED_VERSION');
-    expect(alter(scenario, { creations: [reads('b')] })).toEqual([]);
-    scenario.append([{ type: 'FeatureLevelRecord', name: 'acl.version', featureLevel: 2 }]);
-    expect(alter(scenario, { creations })).toEqual([]);
-  });
-
-  it('accepts a subject from acl.version 3 on', () => {
-    const scenario = new Scenario({}, { elr: false });
-    scenario.append([{ type: 'FeatureLevelRecord', name: 'acl.version', featureLevel: 2 }]);
-    expect(alter(scenario, { creations: [onSubject] })).toBe('UNSUPPORTED_VERSION');
-    scenario.append([{ type: 'FeatureLevelRecord', name: 'acl.version', featureLevel: 3 }]);
-    expect(alter(scenario, { creations: [onSubject] })).toEqual([]);
   });
 
   it('deletes the ACL of a subject only by a filter that names its resource type', () => {

@@ -9,7 +9,6 @@ import {
 } from '@milena/metadata';
 import { failure, NO_OFFSET, success, type ErrorName, type Offset, type Result } from '@milena/model';
 import { isStoredInZookeeper } from '../cluster/feature-levels';
-import { ACL_FEATURE } from '../cluster/feature-names';
 import { decide, type Decision } from '../decision';
 
 /** CreateAcls and DeleteAcls request (KIP-801). Deletions are applied before creations, all atomically. */
@@ -39,9 +38,8 @@ function rejected(code: Exclude<ErrorName, 'NONE'>, message: string): Decision<A
 }
 
 /**
- * Deletes and creates ACLs. Fails with UNSUPPORTED_VERSION if `acl.version` is below 1 (below 2 for a CIDR host,
- * below 3 for a subject), and with POLICY_VIOLATION if a size limit is exceeded. In ZooKeeper mode and until a migration
- * to KRaft is finalized, it needs no feature, and fails with INVALID_REQUEST for an ACL that znodes cannot hold.
+ * Deletes and creates ACLs. Fails with POLICY_VIOLATION if a size limit is exceeded. In ZooKeeper mode and until a
+ * migration to KRaft is finalized, it fails with INVALID_REQUEST for an ACL that znodes cannot hold.
  */
 export function alterAcls(
   image: MetadataImage,
@@ -52,12 +50,7 @@ export function alterAcls(
     const reason = creations.map(aclZnodeProblem).find((each) => each !== undefined);
     const until = image.zkMigration.state === 'MIGRATION' ? '; this applies until the migration is finalized' : '';
     if (reason !== undefined) return rejected('INVALID_REQUEST', reason + until);
-  } else if (image.featureLevel(ACL_FEATURE) < 1)
-    return rejected('UNSUPPORTED_VERSION', `ACLs require the feature ${ACL_FEATURE} at level 1 or higher`);
-  if (image.featureLevel(ACL_FEATURE) < 2 && creations.some(({ host }) => host.includes('/')))
-    return rejected('UNSUPPORTED_VERSION', `an ACL with a CIDR host requires the feature ${ACL_FEATURE} at level 2`);
-  if (image.featureLevel(ACL_FEATURE) < 3 && creations.some(({ resourceType }) => resourceType === 'SUBJECT'))
-    return rejected('UNSUPPORTED_VERSION', `an ACL on a subject requires the feature ${ACL_FEATURE} at level 3`);
+  }
   if (deletions.length * acls.size > COMPARISONS_MAX)
     return rejected('POLICY_VIOLATION', 'too many filters in one request');
   const isMeant = (acl: Acl): boolean => deletions.some((filter) => matchesAcl(filter, acl));

@@ -20,7 +20,7 @@ export function pollHeartbeat(context: RaftContext, role: Follower): number {
     clusterId: context.clusterId,
     replica: context.self,
     epoch: role.epoch,
-    // A leader of an older version ignores `unflushedEnd`, and must not take the request for an acknowledgement.
+    // A heartbeat acknowledges nothing.
     fetchOffset: ZERO_OFFSET,
     lastFetchedEpoch: 0,
     maxWaitMs: 0,

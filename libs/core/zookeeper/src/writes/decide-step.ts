@@ -31,8 +31,6 @@ export interface StepContext {
   readonly mount: KafkaMount;
   /** Whether a change that exceeds a hard quota fails. */
   readonly enforcesQuota: boolean;
-  /** Whether every node can apply the change of a sequence counter (`znodes.version` 2). */
-  readonly raisesSequences: boolean;
 }
 
 /** The result of a rejected write operation. */
@@ -198,7 +196,6 @@ export function decideRaiseSequence(
   { path, counter }: RequestOf<'raiseSequence'>,
   context: StepContext,
 ): RejectedStep | undefined {
-  if (!context.raisesSequences) return rejected('Unimplemented');
   if (!isZnodePath(path) || counter < 0) return rejected('BadArguments');
   // An ACL is not enough: most znodes are open to everyone, and a counter at its maximum breaks every lock below it.
   if (!isSuperUser(context.identities) || context.mount.isReserved(path)) return rejected('NoAuth');

@@ -152,10 +152,10 @@ describe('requests that change znodes', () => {
 });
 
 describe('raiseSequence', () => {
-  function raise(log: WritesFixture, path: string, counter: number, { isSuper = true, raisesSequences = true } = {}) {
+  function raise(log: WritesFixture, path: string, counter: number, { isSuper = true } = {}) {
     const packets = [encodeRequest(1, { operation: 'raiseSequence', path, counter })];
     const clients = [{ session: log.attach(), identities: isSuper ? [SUPER_USER] : [], packets }];
-    const settings = { nowMs: 5, sizeInBytesMax: 10_000, lastZxid: 0, raisesSequences };
+    const settings = { nowMs: 5, sizeInBytesMax: 10_000, lastZxid: 0 };
     const decision = runAtOnce(decideWrites(log.image.znodes, { clients }, settings));
     return runAtOnce(decision.respond(log.take(decision.records))).clients[0]!.packets[0]!.readInt32BE(12);
   }
@@ -168,7 +168,6 @@ describe('raiseSequence', () => {
 
   it.each([
     ['a client that is not a super user', '/', 5, { isSuper: false }, -102],
-    ['a cluster whose nodes may not know the change', '/', 5, { raisesSequences: false }, -6],
     ["a path of Kafka's metadata", '/brokers/ids', 0, {}, -102],
     ['a negative counter', '/', -1, {}, -8],
     ['a missing znode', '/missing', 5, {}, -101],

@@ -26,8 +26,6 @@ export interface WriteSettings {
   readonly changeBytesMax?: number;
   /** Whether a change that exceeds a hard quota fails (ZooKeeper's `enforceQuota`). Default: false. */
   readonly enforcesQuota?: boolean;
-  /** Whether the raiseSequence operation is enabled (`znodes.version` 2). Default: false. */
-  readonly raisesSequences?: boolean;
   /** zxid of the latest change before the decision. */
   readonly lastZxid: number;
 }
@@ -54,13 +52,13 @@ export function* decideWrites(
   settings: WriteSettings,
 ): Steps<WriteDecision> {
   const { nowMs, sizeInBytesMax, changeBytesMax = DEFAULT_CHANGE_BYTES_MAX, lastZxid } = settings;
-  const { enforcesQuota = false, raisesSequences = false } = settings;
+  const { enforcesQuota = false } = settings;
   const draft = new WritesDraft(before, nowMs, { sizeInBytesMax, changeBytesMax });
   const mount = new KafkaMount(kafkaChroot).effectiveFor(before);
   const decided: DecidedClient[] = [];
   for (const client of clients) {
     if (decided.length > 0 && draft.changeBytes + bytesOf(client) > SHARED_BYTES_MAX) break;
-    decided.push(yield* draft.decide(client, { mount, enforcesQuota, raisesSequences }));
+    decided.push(yield* draft.decide(client, { mount, enforcesQuota }));
   }
   const { records } = draft;
   return {
@@ -125,7 +123,7 @@ class WritesDraft {
   /** Processes the requests of one client. Requests after a closeSession are dropped. */
   *decide(
     { session, identities, packets }: ClientWrites,
-    rules: Pick<StepContext, 'mount' | 'enforcesQuota' | 'raisesSequences'>,
+    rules: Pick<StepContext, 'mount' | 'enforcesQuota'>,
   ): Steps<DecidedClient> {
     const state = sessionState(yield* this.#znodes(), session);
     if (state !== 'live') return { sessionState: state, replies: [] };

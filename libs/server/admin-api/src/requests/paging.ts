@@ -64,11 +64,6 @@ export function pageOf<T>(
   return { items: found, nextPageToken: '' };
 }
 
-/** Adds the counts that brokers reported for their parts of a list; undefined if an older broker reported none. */
-export function totalOf(counts: readonly (number | undefined)[]): number | undefined {
-  return counts.includes(undefined) ? undefined : counts.reduce<number>((sum, count = 0) => sum + count, 0);
-}
-
 function tokenOf(key: string, listing: string): string {
   const bytes = Buffer.from(key);
   const token = Buffer.alloc(CHECKSUM_BYTES + bytes.length);

@@ -23,7 +23,6 @@ export class BackupFixture extends TieredFixture {
   constructor(config: Config = {}, limits: ClusterFixtureOptions['limits'] = {}) {
     const common = { 'remote.log.backup.interval.ms': `${BACKUP_INTERVAL_MS}`, 'offsets.topic.num.partitions': '2' };
     super({ config: { ...common, ...config }, limits });
-    this.log.append([{ type: 'FeatureLevelRecord', name: 'acl.version', featureLevel: 3 }]);
     this.log.append([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 31 }]);
   }
 

@@ -5,8 +5,6 @@ import type { MetadataBackup } from '../format/metadata-entries';
 import { change, type RestorePass } from './restore-pass';
 
 const CHANGES_PER_REQUEST = 500;
-/** The features without which this cluster could not hold the backup's metadata. */
-const REQUIRED_FEATURES = [METADATA_VERSION_FEATURE, 'acl.version'];
 
 /** Returns the configs without the replication throttles, which belong to the source's brokers and reassignments. */
 export function restorableConfig(entries: ReadonlyMap<string, string>): Map<string, string> {
@@ -17,10 +15,10 @@ export function restorableConfig(entries: ReadonlyMap<string, string>): Map<stri
 export function checkFeatures(pass: RestorePass, { features }: MetadataBackup): Result<void> {
   const image = pass.image();
   for (const [name, level] of features) {
-    // The level of kraft.version describes the source's controllers.
-    if (name === 'kraft.version' || image.featureLevel(name) >= level) continue;
+    // The level of kraft.version describes the source's controllers, and that of acl.version has no effect.
+    if (name === 'kraft.version' || name === 'acl.version' || image.featureLevel(name) >= level) continue;
     const message = `The source had the feature ${name} at level ${level}, and this cluster has level ${image.featureLevel(name)}. See \`milena features upgrade\`.`;
-    if (REQUIRED_FEATURES.includes(name)) return failure('UNSUPPORTED_VERSION', message);
+    if (name === METADATA_VERSION_FEATURE) return failure('UNSUPPORTED_VERSION', message);
     pass.report.warn(message);
   }
   return success(undefined);

@@ -18,7 +18,9 @@ async function decommission(spareBytes: Record<number, number>) {
     cluster.brokers.get(brokerId)!.port.unary(rpc.method, () => {
       const spare = spareBytes[brokerId];
       if (spare === undefined) return new Promise(() => undefined);
-      return Promise.resolve(success(rpc.encodeResponse({ logs: brokerId === 1 ? [log] : [], spareBytes: spare })));
+      return Promise.resolve(
+        success(rpc.encodeResponse({ logs: brokerId === 1 ? [log] : [], totalCount: 1, spareBytes: spare })),
+      );
     });
   }
   const assignments = [{ partition: 0, brokerIds: [1] }];

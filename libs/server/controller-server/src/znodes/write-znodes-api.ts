@@ -1,5 +1,4 @@
 import { writeZnodesRpc } from '@milena/cluster-protocol';
-import { ZNODES_FEATURE } from '@milena/controller';
 import { createDelta, type MetadataImage } from '@milena/metadata';
 import { failure, runAtOnce, success, type Steps } from '@milena/model';
 import { runInSlices, type CallOrigin } from '@milena/platform';
@@ -9,9 +8,6 @@ import type { ControllerApi } from '../api/controller-api';
 import type { QuorumController } from '../quorum-controller';
 import { atLeastOneRecord } from './at-least-one-record';
 import type { Submitted } from './write-admission';
-
-/** The level of `znodes.version` from which every node can apply the change of a sequence counter. */
-const SEQUENCES_LEVEL = 2;
 
 /** The controller's handler of WriteZnodes requests, which carry the write operations of ZooKeeper clients. */
 export const writeZnodesApi: ControllerApi<WriteZnodesRequest, WriteZnodesResponse> = {
@@ -48,7 +44,6 @@ function* write(
       sizeInBytesMax: zookeeper.sizeInBytesMax,
       changeBytesMax: zookeeper.changeBytesMax,
       enforcesQuota: zookeeper.enforcesQuota,
-      raisesSequences: image.featureLevel(ZNODES_FEATURE) >= SEQUENCES_LEVEL,
       lastZxid: zookeeper.lastZxid(image),
     });
   const ahead = controller.imagesFor(origin.callId);

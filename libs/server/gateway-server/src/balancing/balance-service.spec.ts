@@ -34,7 +34,7 @@ describe('BalanceService', () => {
       isLeader: true,
     }));
     const list = served(brokerAdminRpcs.listReplicaLogs, ({ after, limit }) =>
-      success({ logs: logs.slice((after?.partition ?? -1) + 1).slice(0, limit) }),
+      success({ logs: logs.slice((after?.partition ?? -1) + 1).slice(0, limit), totalCount: logs.length }),
     );
     fixture.server('broker1', 9094, list);
     expect(await plan()).toMatchObject({
@@ -52,7 +52,7 @@ describe('BalanceService', () => {
     fixture.server(
       'broker1',
       9094,
-      served(brokerAdminRpcs.listReplicaLogs, () => success({ logs })),
+      served(brokerAdminRpcs.listReplicaLogs, () => success({ logs, totalCount: logs.length })),
     );
     const brokers = [{ before: { sizeBytes: '3000' } }, {}, {}];
     expect(await plan()).toMatchObject({ newReplicaCount: 2, sizeBytes: '14', brokers });
@@ -60,7 +60,7 @@ describe('BalanceService', () => {
 
   it('moves no replica to a broker without free space', async () => {
     const { fixture, plan } = await cluster(3);
-    const full = served(brokerAdminRpcs.listReplicaLogs, () => success({ logs: [], spareBytes: 0 }));
+    const full = served(brokerAdminRpcs.listReplicaLogs, () => success({ logs: [], totalCount: 0, spareBytes: 0 }));
     fixture.server('broker3', 9094, full);
     const { warnings, ...summary } = await plan();
     expect(summary).not.toHaveProperty('newReplicaCount');

@@ -69,7 +69,7 @@ describe('BrokerService', () => {
     });
     const handler = served(brokerAdminRpcs.listReplicaLogs, (request) => {
       requested.push(request);
-      return success({ logs: request.after === undefined ? [log(0), log(1)] : [log(1)] });
+      return success({ logs: request.after === undefined ? [log(0), log(1)] : [log(1)], totalCount: 2 });
     });
     fixture.server('broker1', 9094, handler);
     const first = await fixture.call('BrokerService/ListReplicaLogs', { parent: 'brokers/1', pageSize: 1 });
@@ -117,7 +117,7 @@ describe('BrokerService', () => {
     fixture.server(
       'broker2',
       9094,
-      served(brokerAdminRpcs.listReplicaLogs, () => success({ logs: [] })),
+      served(brokerAdminRpcs.listReplicaLogs, () => success({ logs: [], totalCount: 0 })),
     );
     fixture.network.block('gateway', 'broker2');
     const startedMs = fixture.time.nowMs();

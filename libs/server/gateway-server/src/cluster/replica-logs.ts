@@ -26,7 +26,7 @@ export async function listReplicaLogs(
   const { needed } = query.value;
   const limit = Math.min(needed.limit, LOGS_PER_REQUEST);
   const logs: Plain<ReplicaLog>[] = [];
-  let totalCount: number | undefined;
+  let totalCount = 0;
   while (logs.length < needed.limit) {
     const after = logs.at(-1)?.topicPartition ?? needed.after;
     const response = await context.callBroker(

@@ -1,12 +1,5 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import {
-  groupName,
-  resourceId,
-  totalOf,
-  type AdminCall,
-  type AdminResponse,
-  type QueryFields,
-} from '@milena/admin-api';
+import { groupName, resourceId, type AdminCall, type AdminResponse, type QueryFields } from '@milena/admin-api';
 import { brokerAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { failure, missedRecords, success, type Result } from '@milena/model';
 import type { GroupOffsetSchema, GroupService } from '@milena/proto/admin/group';
@@ -61,8 +54,8 @@ export async function listGroupOffsets(
 
 /**
  * Returns at least `limit` offsets of topics that the caller may describe, or all if there are fewer. Offsets are
- * filtered before pagination, because a page token contains a topic name. `totalCount` counts all such offsets, if the
- * coordinator reports their number.
+ * filtered before pagination, because a page token contains a topic name. `totalCount` counts all such offsets; it is
+ * undefined for a share group, whose coordinator does not count them.
  */
 export async function visibleOffsets(
   context: GatewayContext,
@@ -82,7 +75,8 @@ export async function visibleOffsets(
     const last = offsets.at(-1);
     if (last === undefined || offsets.length < request.limit || visible.length >= first.limit) {
       const counts = topicCounts.map((each) => (call.access.may('DESCRIBE', 'TOPIC', each.topic) ? each.count : 0));
-      return success({ offsets: visible, totalCount: counts.length === 0 ? undefined : totalOf(counts) });
+      const totalCount = counts.length === 0 ? undefined : counts.reduce((sum, each) => sum + each);
+      return success({ offsets: visible, totalCount });
     }
     const after = isVisible(last) ? last.topicPartition : { ...last.topicPartition, partition: LAST_PARTITION };
     request = { ...first, after, limit: OFFSETS_PER_REQUEST };

@@ -65,7 +65,7 @@ describe('GroupService', () => {
     const at = (...groupIds: string[]) =>
       served(brokerAdminRpcs.listGroups, ({ after }) => {
         const groups = groupIds.filter((groupId) => groupId > after).map((groupId) => ({ ...group, groupId }));
-        return success({ errorCode: 0, groups });
+        return success({ errorCode: 0, groups, totalCount: groupIds.length });
       });
     fixture.server('broker1', 9094, at('other', 'team/b'));
     fixture.server('broker2', 9094, at('team/a'));
@@ -78,7 +78,7 @@ describe('GroupService', () => {
     const requested: unknown[] = [];
     const handler = served(brokerAdminRpcs.listGroups, ({ states }) => {
       requested.push(states);
-      return success({ errorCode: 0, groups: [] });
+      return success({ errorCode: 0, groups: [], totalCount: 0 });
     });
     fixture.server('broker1', 9094, handler);
     fixture.server('broker2', 9094, handler);
@@ -95,10 +95,11 @@ describe('GroupService', () => {
     const fixture = await GatewayFixture.with([broker(1), broker(2), ...topic('__consumer_offsets', 9, [1, 2, -1])]);
     fixture.network.join('broker1');
     const loading = served(brokerAdminRpcs.listGroups, () =>
-      success({ errorCode: errorCode('COORDINATOR_LOAD_IN_PROGRESS'), groups: [] }),
+      success({ errorCode: errorCode('COORDINATOR_LOAD_IN_PROGRESS'), groups: [], totalCount: 0 }),
     );
     fixture.server('broker2', 9094, loading);
     expect(await fixture.call('GroupService/ListGroups')).toEqual({
+      totalSize: 0,
       unreachable: ['brokers/1', 'brokers/2', 'topics/__consumer_offsets/partitions/2'],
     });
   });
@@ -443,12 +444,12 @@ it('lists the member count only of groups that the caller may describe', async (
   fixture.server(
     'broker1',
     9094,
-    served(brokerAdminRpcs.listGroups, () => success({ errorCode: 0, groups })),
+    served(brokerAdminRpcs.listGroups, () => success({ errorCode: 0, groups, totalCount: groups.length })),
   );
   fixture.server(
     'broker2',
     9094,
-    served(brokerAdminRpcs.listGroups, () => success({ errorCode: 0, groups: [] })),
+    served(brokerAdminRpcs.listGroups, () => success({ errorCode: 0, groups: [], totalCount: 0 })),
   );
   const listed = (await fixture.call('GroupService/ListGroups', {}))['groups'] as { memberCount?: number }[];
   expect(listed.map(({ memberCount }) => memberCount)).toEqual([2, undefined]);

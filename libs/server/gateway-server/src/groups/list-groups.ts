@@ -5,7 +5,6 @@ import {
   listQuery,
   partitionName,
   resourceId,
-  totalOf,
   type AdminCall,
   type AdminRequest,
   type AdminResponse,
@@ -99,14 +98,14 @@ async function groupsOfCoordinators(
   image: MetadataImage,
   request: Plain<ListGroupsRequest>,
   call: AdminCall,
-): Promise<GroupListing & { readonly totalCount: number | undefined }> {
+): Promise<GroupListing & { readonly totalCount: number }> {
   const { coordinators, leaderless } = coordinatorsOf(image);
   const limit = Math.min(request.limit, GROUPS_PER_REQUEST);
   const listings = await Promise.all(
     coordinators.map(async (coordinatorId) => {
       const groups: ListedGroup[] = [];
       let isComplete = true;
-      let totalCount: number | undefined = 0;
+      let totalCount = 0;
       while (groups.length < request.limit) {
         const after = groups.at(-1)?.groupId ?? request.after;
         const response = await context.callBroker(
@@ -126,7 +125,7 @@ async function groupsOfCoordinators(
   );
   return {
     groups: listings.flatMap(({ groups }) => groups),
-    totalCount: totalOf(listings.map(({ totalCount }) => totalCount)),
+    totalCount: listings.reduce((sum, { totalCount }) => sum + totalCount, 0),
     unreachable: [...listings.flatMap(({ unreachable }) => unreachable), ...leaderless],
   };
 }

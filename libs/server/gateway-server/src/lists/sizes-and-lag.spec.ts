@@ -70,7 +70,11 @@ describe('ListGroups and ListTopics with lag', () => {
       'broker1',
       9094,
       served(brokerAdminRpcs.listGroups, ({ after, limit }) =>
-        success({ errorCode: 0, groups: groups.filter(({ groupId }) => groupId > after).slice(0, limit) }),
+        success({
+          errorCode: 0,
+          groups: groups.filter(({ groupId }) => groupId > after).slice(0, limit),
+          totalCount: groups.length,
+        }),
       ),
       served(brokerAdminRpcs.batchGetGroupOffsets, ({ groupIds }) =>
         success({

@@ -1,4 +1,4 @@
-import { brokerName, partitionName, totalOf, type AdminCall } from '@milena/admin-api';
+import { brokerName, partitionName, type AdminCall } from '@milena/admin-api';
 import { transactionAdminRpcs, type Plain } from '@milena/cluster-protocol';
 import { TRANSACTION_TOPIC, type MetadataImage } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
@@ -35,6 +35,6 @@ export async function queryCoordinators(
       response.ok ? response.value.transactions.map((each) => ({ ...each, coordinatorId })) : [],
     )
     .sort((left, right) => (left.transactionalId < right.transactionalId ? -1 : 1));
-  const totalCount = totalOf([...responses.values()].map((response) => (response.ok ? response.value.totalCount : 0)));
+  const totalCount = [...responses.values()].reduce((sum, each) => sum + (each.ok ? each.value.totalCount : 0), 0);
   return { transactions, totalCount, unreachable: [...new Set(unreachable)] };
 }

@@ -45,7 +45,7 @@ async function cluster(
     9094,
     served(
       transactionAdminRpcs.listTransactions,
-      (query) => (queries.push(query), success({ transactions, loadedPartitions })),
+      (query) => (queries.push(query), success({ transactions, loadedPartitions, totalCount: transactions.length })),
     ),
     served(transactionAdminRpcs.listOpenTransactions, () => success({ producers: scanned++ < scans ? [open] : [] })),
     served(transactionAdminRpcs.listProducers, ({ transactionStartOffset = 50 }) =>
@@ -82,7 +82,7 @@ it('neither reports nor aborts a transaction while a coordinator is loading', as
   const { call } = await cluster([], { loadedPartitions: [0] });
   expect((await call('FindHangingTransactions')).failure?.code).toBe('COORDINATOR_NOT_AVAILABLE');
   expect((await call('AbortHangingTransaction', abort)).failure?.code).toBe('COORDINATOR_NOT_AVAILABLE');
-  expect(await call('ListTransactions')).toEqual({ unreachable: ['brokers/1'] });
+  expect(await call('ListTransactions')).toEqual({ totalSize: 0, unreachable: ['brokers/1'] });
 });
 
 it('does not report a transaction that ends during the search', async () => {

@@ -228,7 +228,7 @@ describe('DiscardCorruptRecords', () => {
           reads++ < staleReads ? failure('KAFKA_STORAGE_ERROR', 'stale') : success({ producers: [] }),
         ),
         served(listOpenTransactions, () => success({ producers: reads > staleReads ? OPEN : [] })),
-        served(listTransactions, () => success({ transactions: [ONGOING], loadedPartitions: [0, 1] })),
+        served(listTransactions, () => success({ transactions: [ONGOING], loadedPartitions: [0, 1], totalCount: 1 })),
         served(abortTransaction, ({ producer }) => (aborted.push(producer.producerId), success({}))),
       );
     return { fixture, aborted };

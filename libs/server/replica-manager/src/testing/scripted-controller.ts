@@ -74,8 +74,6 @@ export class ScriptedController {
   losesIsrChanges = false;
   /** While set, commits of remote logs time out, either without an effect or after they have taken effect. */
   losesCommits: 'requests' | 'responses' | undefined;
-  /** While true, heartbeat responses lack the metadata offset of the tiered brokers, as those of earlier versions do. */
-  omitsTieredBrokersOffset = false;
   #topics = 0;
   /** Only records the metadata offsets of heartbeats. No session expires. */
   readonly #sessions = new BrokerSessions(Infinity);
@@ -152,9 +150,7 @@ export class ScriptedController {
           return brokerHeartbeat(image, request, {
             defaults,
             lowestActiveMetadataOffset: Number.MAX_SAFE_INTEGER,
-            tieredBrokersMetadataOffset: this.omitsTieredBrokersOffset
-              ? undefined
-              : this.#sessions.tieredBrokersMetadataOffset(image),
+            tieredBrokersMetadataOffset: this.#sessions.tieredBrokersMetadataOffset(image),
             controlledShutdownOffset: ZERO_OFFSET,
             isBeingReplaced: false,
           });

@@ -34,5 +34,5 @@ export function runningNodes(nodes: readonly Node[], decommissionedIds: readonly
 
 function whyNotInSync(node: Node | undefined): string | undefined {
   if (node === undefined) return 'it does not respond';
-  return node.inSync === true ? undefined : node.notInSyncReason || 'its version does not report this';
+  return node.inSync === true ? undefined : node.notInSyncReason;
 }

@@ -454,10 +454,6 @@ describe('a restore is rejected', () => {
         'producers have connected',
         (cluster) => cluster.time.resolve(cluster.broker(1).server.context.producerIds.next()),
       ],
-      [
-        'acl.version at level 3',
-        (cluster) => cluster.log.append([{ type: 'FeatureLevelRecord', name: 'acl.version', featureLevel: 1 }]),
-      ],
     ];
     for (const [message, prepare] of conflicts) {
       const cluster = await plain.successor();

@@ -161,15 +161,4 @@ describe('garbage collection', () => {
     await tiered.time.advance(SETTLE_MS);
     expect([tiered.topicKeys(), tiered.log.image.remoteTombstones.size]).toEqual([[], 0]);
   });
-
-  it('deletes the objects under a controller of an earlier version, and removes the tombstone after its upgrade', async () => {
-    const { tiered } = await uploaded([2, 1]);
-    tiered.controller.omitsTieredBrokersOffset = true;
-    tiered.log.append([{ type: 'RemoveTopicRecord', topicId: TOPIC.id }]);
-    await tiered.time.advance(SETTLE_MS);
-    expect([tiered.topicKeys(), tiered.log.image.remoteTombstones.size]).toEqual([[], 1]);
-    tiered.controller.omitsTieredBrokersOffset = false;
-    await tiered.time.advance(SETTLE_MS);
-    expect(tiered.log.image.remoteTombstones.size).toBe(0);
-  });
 });

@@ -176,7 +176,7 @@ export type TestMirrorSourceResponse = Message<"milena.broker.v1.TestMirrorSourc
   findings: PreflightFinding[];
 
   /**
-   * The connection as a link stores it, with encrypted secrets. An older broker leaves it unset.
+   * The connection as a link stores it, with encrypted secrets. Unset after a rejection.
    *
    * @generated from field: milena.metadata.v1.MirrorConnection stored_connection = 5;
    */
@@ -812,7 +812,7 @@ export type MirrorGroupOffsets_Offset = Message<"milena.broker.v1.MirrorGroupOff
 
   /**
    * The leader epoch in which the ends were read. If the partition was truncated later, the group gets
-   * FENCED_LEADER_EPOCH. An older sender omits it, which reads as 0 and so as earlier than any truncation.
+   * FENCED_LEADER_EPOCH.
    *
    * @generated from field: int32 leader_epoch = 10;
    */

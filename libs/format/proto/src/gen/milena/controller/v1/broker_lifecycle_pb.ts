@@ -383,7 +383,7 @@ export type BrokerHeartbeatResponse = Message<"milena.controller.v1.BrokerHeartb
   shouldShutDown: boolean;
 
   /**
-   * The controller's terms for fast fencing; unset on error and from versions without fast fencing.
+   * The controller's terms for fast fencing; unset on error, and if the controller has just lost its leadership.
    *
    * @generated from field: milena.controller.v1.FastFencingTerms fast_fencing = 6;
    */

@@ -263,8 +263,8 @@ export type RemoteTombstoneRecord = Message<"milena.metadata.v1.RemoteTombstoneR
   name: string;
 
   /**
-   * If set, the record is no tombstone, but has the last definition of a deleted topic until a recovery point has it. A
-   * version without this field reads a tombstone, which it removes when the topic has no objects.
+   * If set, the record is no tombstone, but has the last definition of a deleted topic until a recovery point has it.
+   * Requires `remote.storage.version` 2.
    *
    * @generated from field: milena.metadata.v1.DeletedTopicDefinition definition = 3;
    */

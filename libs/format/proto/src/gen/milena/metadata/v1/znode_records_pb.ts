@@ -162,7 +162,7 @@ export type ZnodeChange = Message<"milena.metadata.v1.ZnodeChange"> & {
     case: "acl";
   } | {
     /**
-     * Sets the number that the znode's next sequential child gets. Requires `znodes.version` 2.
+     * Sets the number that the znode's next sequential child gets.
      *
      * @generated from field: int32 children_created = 6;
      */
