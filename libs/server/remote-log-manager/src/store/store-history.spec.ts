@@ -1,10 +1,10 @@
 import type { MetadataImage } from '@milena/metadata';
-import { failure } from '@milena/model';
+import { failure, success } from '@milena/model';
 import { silentLogger } from '@milena/platform';
 import { createMemoryObjectService, createSeededRandom, createVirtualTime } from '@milena/platform/testing';
 import { markerKey, newObjectName, objectKey, parseMarkerKey } from '@milena/remote-log';
 import { TOPIC } from '@milena/replica-manager/testing';
-import { HeartbeatWatch } from './heartbeat-watch';
+import { HeartbeatWatch, heartbeatPrefix } from './heartbeat-watch';
 import { StoreHistory } from './store-history';
 
 const URL = 's3://bucket';
@@ -47,4 +47,34 @@ it('marks each uncommitted segment at startup, because the original of this clus
 
   const names = service.keys(URL).flatMap((key) => parseMarkerKey(key)?.name ?? []);
   expect(names.sort()).toEqual([marked, unmarked].sort());
+});
+
+it('takes the store over if the controller has lost the heartbeat that this broker still has', async () => {
+  const time = createVirtualTime();
+  const service = createMemoryObjectService(time.timers);
+  const heartbeat = '000000000005-aaaaaaaabbbbbbbb-1000';
+  service.objects.set(`${URL}/${heartbeatPrefix(TOPIC.id)}${heartbeat}`, Buffer.of());
+  const applied = { ...image, remoteStorage: { ...image.remoteStorage, heartbeat, generation: 0 } } as MetadataImage;
+  const generations: unknown[] = [];
+
+  const platform = { clock: time.clock, timers: time.timers, random: createSeededRandom(1), logger: silentLogger };
+  const shared = { platform, store: service.open(URL), intervalMs: 1000, signal: new AbortController().signal };
+  const history = new StoreHistory({
+    ...shared,
+    nodeId: 1,
+    incarnationId: TOPIC.id,
+    image: () => applied,
+    watch: new HeartbeatWatch(shared),
+    controller: {
+      async updateStorage({ replacedHeartbeat, generation }) {
+        if (replacedHeartbeat === '') generations.push(generation);
+        return success(image.remoteStorage!);
+      },
+    },
+  });
+  for (let checks = 0; checks < 5 && generations.length === 0; checks += 1) {
+    await time.resolve(history.verify());
+    await time.advance(1000);
+  }
+  expect(generations).toEqual([1]);
 });

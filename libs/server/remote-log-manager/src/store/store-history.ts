@@ -1,5 +1,5 @@
 import type { RemoteLogClient } from '@milena/controller-client';
-import type { MetadataImage, RemoteStorageState } from '@milena/metadata';
+import { storeGeneration, type MetadataImage, type RemoteStorageState } from '@milena/metadata';
 import { failure, hasRemoteRecords, idsText, success, type Result } from '@milena/model';
 import { forEachConcurrently, OBJECT_KEYS_MAX, type Platform } from '@milena/platform';
 import {
@@ -28,6 +28,8 @@ interface Compared {
   readonly state: RemoteStorageState;
   /** Why the store has only the previous heartbeat; undefined if it has the newest. */
   readonly writeError: string | undefined;
+  /** Set if only the store has heartbeats: a version without them has written the cluster's snapshot, after a rollback. */
+  readonly isForgotten?: true;
 }
 
 export interface StoreHistoryOptions extends BrokerProofsOptions {
@@ -47,6 +49,10 @@ export class StoreHistory {
   readonly #proofs: BrokerProofs;
   /** The controller's last response, which may be newer than the image. */
   #committed: RemoteStorageState | undefined;
+  /** What the image had when the request for `#committed` was sent. */
+  #appliedBefore: RemoteStorageState | undefined;
+  /** The newest heartbeat that this broker first found in the store while its cluster had none. */
+  #forgottenHeartbeat: string | undefined;
   /** The sequence number of the heartbeat that was the newest when this broker began to check, or last found a fork. */
   #initialSequence: number | undefined;
   #wasShared = false;
@@ -70,6 +76,7 @@ export class StoreHistory {
     const { watch, intervalMs } = this.options;
     const compared = await this.#compare();
     if ('ownership' in compared) return compared;
+    if (compared.isForgotten) return this.#reclaim(compared.state);
     const { state, writeError } = compared;
     this.#initialSequence ??= sequenceOf(state.heartbeat);
     // No copy that was taken before this broker started knows a heartbeat that was committed since.
@@ -99,27 +106,55 @@ export class StoreHistory {
 
   /** Commits a heartbeat above all those in the store, in a generation above theirs. The next `verify` writes it. */
   async takeOver(generationMin: number): Promise<Result<unknown>> {
-    const { watch, controller, platform, intervalMs } = this.options;
-    const state = await controller.updateStorage({});
-    if (!state.ok) return state;
-    const stored = await watch.list(state.value.storageId, '');
+    const state = await this.#update({});
+    return state.ok ? this.#takeOverFrom(state.value, generationMin) : state;
+  }
+
+  /** Changes nothing if another broker has replaced the heartbeat of `state` meanwhile. */
+  async #takeOverFrom(state: RemoteStorageState, generationMin: number): Promise<Result<unknown>> {
+    const { watch, platform, intervalMs } = this.options;
+    const stored = await watch.list(state.storageId, '');
     if (!stored.ok) return failure('KAFKA_STORAGE_ERROR', stored.error.message);
-    const highest = [state.value.heartbeat, ...stored.value].reduce((max, name) => Math.max(max, sequenceOf(name)), 0);
+    const highest = [state.heartbeat, ...stored.value].reduce((max, name) => Math.max(max, sequenceOf(name)), 0);
     const generation = Math.max(generationMin, Math.floor(highest / HEARTBEATS_PER_GENERATION) + 1);
     const heartbeat = newHeartbeat(generation * HEARTBEATS_PER_GENERATION, platform.random, intervalMs);
-    const taken = await controller.updateStorage({ heartbeat, replacedHeartbeat: state.value.heartbeat, generation });
-    if (taken.ok) this.#committed = taken.value;
-    return taken;
+    return this.#update({ heartbeat, replacedHeartbeat: state.heartbeat, generation });
+  }
+
+  /**
+   * Takes the store over if no other cluster writes heartbeats, and the metadata log knows all uploads. The numbers of the
+   * recovery points and a pause of retention are lost with the heartbeat, so only a new generation is safe.
+   */
+  async #reclaim(state: RemoteStorageState): Promise<Verdict> {
+    const { watch, image, platform, store } = this.options;
+    const exchanged = this.notShared && (await this.#proofs.exchange(state.storageId));
+    if (exchanged?.ok === false) return unverified(exchanged.error.message);
+    const failed = this.notShared ?? (await this.#checkUploads(state, { lists: watch.isSilent, ofAnyOwner: true }));
+    if (failed !== undefined || !watch.isSilent) return failed ?? WAITING;
+    const taken = await this.#takeOverFrom(state, storeGeneration(image()) + 1);
+    if (!taken.ok) return unverified(taken.error.message);
+    const message = 'a rollback has lost the heartbeat of the object store; took the store over, and paused retention';
+    platform.logger.warn(message, { url: store.url });
+    return WAITING;
+  }
+
+  async #update(change: Parameters<RemoteLogClient['updateStorage']>[0]): Promise<Result<RemoteStorageState>> {
+    const applied = this.options.image().remoteStorage;
+    const committed = await this.options.controller.updateStorage(change);
+    if (committed.ok) [this.#committed, this.#appliedBefore] = [committed.value, applied];
+    return committed;
   }
 
   get #state(): RemoteStorageState | undefined {
     const applied = this.options.image().remoteStorage;
+    // Each node writes its own snapshots, so the controller may have lost a heartbeat that this broker still has.
+    if (this.#committed?.heartbeat === '' && applied === this.#appliedBefore) return this.#committed;
     return applied === undefined || applied.heartbeat < (this.#committed?.heartbeat ?? '') ? this.#committed : applied;
   }
 
   /** Returns the committed state if the store has no other history, after writing its heartbeat if that is missing. */
   async #compare(): Promise<Compared | Verdict> {
-    const { watch, store, signal, controller, image } = this.options;
+    const { watch, store, signal, image } = this.options;
     // A step repeats if another broker has committed a heartbeat meanwhile, or if this one has written it.
     for (let step = 0; step < 4; step += 1) {
       const state = this.#state;
@@ -139,16 +174,16 @@ export class StoreHistory {
         if (written.ok) continue;
         return found === 'unwritten' ? { state, writeError: written.error.message } : unverified(written.error.message);
       }
-      const committed = await controller.updateStorage({});
+      const committed = await this.#update({});
       if (!committed.ok)
         return unverified(`Failed to get the heartbeat from the controller: ${committed.error.message}`);
-      this.#committed = committed.value;
       if (state === undefined || committed.value.heartbeat !== state.heartbeat) continue;
       this.#initialSequence = sequenceOf(state.heartbeat);
+      const newest = stored?.value.at(-1);
+      if (state.heartbeat === '' && newest === (this.#forgottenHeartbeat ??= newest))
+        return { state, writeError: undefined, isForgotten: true };
       return found === 'forked'
-        ? diverged(
-            `Another copy of this cluster has used ${store.url}, and has written the heartbeat ${stored?.value.at(-1)}.`,
-          )
+        ? diverged(`Another copy of this cluster has used ${store.url}, and has written the heartbeat ${newest}.`)
         : diverged(
             `${store.url} lacks this cluster's heartbeat ${state.previousHeartbeat}, so it is an old or incomplete copy of its store.`,
           );
@@ -158,15 +193,15 @@ export class StoreHistory {
 
   /** Commits and writes the next heartbeat, and deletes the old ones. Returns a verdict if the broker may not write. */
   async #advance({ heartbeat: replacedHeartbeat }: RemoteStorageState): Promise<Verdict | undefined> {
-    const { controller, platform, store, signal, intervalMs } = this.options;
+    const { platform, store, signal, intervalMs } = this.options;
     const heartbeat = newHeartbeat(sequenceOf(replacedHeartbeat) + 1, platform.random, intervalMs);
-    const committed = await controller.updateStorage({ heartbeat, replacedHeartbeat });
+    const committed = await this.#update({ heartbeat, replacedHeartbeat });
     // An outage of the controller stops all commits anyway, and says nothing about the store.
     if (!committed.ok) return undefined;
-    this.#committed = committed.value;
     // Two copies may have advanced at the same moment. Each lists after its write, so at least one sees the other.
     const compared = await this.#compare();
     if ('ownership' in compared) return compared;
+    if (compared.isForgotten) return WAITING;
     const { state, writeError } = compared;
     if (writeError !== undefined)
       return sequenceOf(replacedHeartbeat) > (this.#initialSequence ?? Infinity) ? undefined : unverified(writeError);
@@ -191,12 +226,13 @@ export class StoreHistory {
   /** Looks for uploads that a copy of the cluster has made between the last heartbeat and its end. */
   async #checkUploads(
     { ownerTag }: RemoteStorageState,
-    { lists }: { readonly lists: boolean },
+    { lists, ofAnyOwner = false }: { readonly lists: boolean; readonly ofAnyOwner?: boolean },
   ): Promise<Verdict | undefined> {
     const { store, signal, image } = this.options;
     // An object of the next version may be an ordinary failed attempt. One after it was written on top of an unknown commit.
     const isLater = (key: ParsedKey | undefined): key is ParsedKey =>
-      key?.ownerTag === ownerTag &&
+      key !== undefined &&
+      (ofAnyOwner || key.ownerTag === ownerTag) &&
       key.version > (image().remoteLog(key.topicId, key.partition)?.version ?? Infinity) + 1;
     const partitions = lists && !isLater(this.#laterUpload) ? [...image().remoteLogs()] : [];
     const uncommitted: string[] = [];

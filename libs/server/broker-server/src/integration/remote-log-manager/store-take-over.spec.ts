@@ -94,6 +94,54 @@ describe('a snapshot of a running cluster', () => {
   });
 });
 
+describe('a cluster whose snapshot was written by a version without heartbeats', () => {
+  /** Leaves only the storage id, as that version does. */
+  function forgetHeartbeat(cluster: BackupFixture): void {
+    const { storageId } = cluster.log.image.remoteStorage!;
+    const lost = { generation: 0, ownerTag: '', heartbeat: '', previousHeartbeat: '', isRetentionPaused: false };
+    cluster.log.append([{ type: 'RemoteStorageRecord', storageId, ...lost }]);
+  }
+
+  it('resumes its uploads and its recovery points, and deletes nothing', async () => {
+    const cluster = await new BackupFixture().startWithTopic([1, 2], { 'local.retention.ms': '1' });
+    await cluster.writeSegments('a', 'b');
+    await cluster.makePoint();
+    await cluster.makePoint();
+    const before = [...cluster.topicKeys('log'), ...cluster.uploads('points')];
+    for (const id of [1, 2]) cluster.kill(id);
+    forgetHeartbeat(cluster);
+    await cluster.start(1, 2);
+    await cluster.time.advance(SETTLE_MS);
+    await cluster.writeSegments('c');
+    await cluster.makePoint();
+    expect(cluster.log.image.remoteStorage).toMatchObject({ generation: 1, isRetentionPaused: true });
+    expect([...cluster.topicKeys('log'), ...cluster.uploads('points')]).toEqual(expect.arrayContaining(before));
+    const successor = await cluster.successor();
+    await successor.start(2);
+    await successor.restore({ takeOver: true });
+    expect(await successor.readable(successor.partition.leader)).toEqual(['a', 'b', 'c']);
+  });
+
+  it('only reads while another copy writes heartbeats', async () => {
+    const { original, copy } = await twins();
+    forgetHeartbeat(copy);
+    await copy.start(1);
+    await runBeside([copy, original], 5 * TASK_INTERVAL_MS);
+    expect({ original: stateOf(original), copy: stateOf(copy) }).toEqual({ original: 'available', copy: 'diverged' });
+  });
+
+  it('only reads if the store has uploads that its metadata log lacks', async () => {
+    const { original, copy } = await twins();
+    await original.writeSegments('c', 'd');
+    await original.time.advance(SETTLE_MS);
+    copy.replaceStore(original);
+    forgetHeartbeat(copy);
+    await copy.start(1);
+    await copy.time.advance(SETTLE_MS);
+    expect(stateOf(copy)).toBe('diverged');
+  });
+});
+
 describe('a cluster on an old copy of its store', () => {
   it('deletes no local segment', async () => {
     const { original, copy } = await twins();
