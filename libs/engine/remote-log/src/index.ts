@@ -30,7 +30,7 @@ export { writeRebuiltManifest } from './rebuild/write-rebuilt-manifest';
 export { retryingStore } from './retrying-store';
 export { decodeIndex, type LinkedSegment } from './format/segment-index';
 export { readIndex, readManifest, readPage, type RemoteAccess } from './read-objects';
-export { corruptObject, isObjectLost, type RemoteError, type RemoteResult } from './remote-result';
+export { corruptObject, isObjectLost, newerObject, type RemoteError, type RemoteResult } from './remote-result';
 export type { ReaderSettings } from './reader/reader-options';
 export { RemoteLogReader } from './reader/remote-log-reader';
 export { putManifest, writeManifest } from './write/write-manifest';

@@ -5,4 +5,4 @@ export { crc32c, extendCrc32c } from './crc32c';
 export { detachedBytes } from './detached-bytes';
 export { freeBuffer } from './free-buffer';
 export { loadBytes, materializeBytes, type LazyBytes, type LentBytes } from './lazy-bytes';
-export { MalformedInput, unlessMalformed } from './malformed-input';
+export { MalformedInput, UnsupportedFormat, unlessMalformed } from './malformed-input';

@@ -3,7 +3,12 @@
  * edges catch it.
  */
 export class MalformedInput extends Error {
-  override readonly name = 'MalformedInput';
+  override readonly name: string = 'MalformedInput';
+}
+
+/** Thrown for stored bytes that are intact, but in a format of a newer version. They must never be called corrupt. */
+export class UnsupportedFormat extends MalformedInput {
+  override readonly name = 'UnsupportedFormat';
 }
 
 /** Returns the result of `read`, or undefined if it throws `MalformedInput`. */

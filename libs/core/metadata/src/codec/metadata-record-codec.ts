@@ -1,4 +1,4 @@
-import { ByteReader, MalformedInput } from '@milena/bytes';
+import { ByteReader, MalformedInput, UnsupportedFormat } from '@milena/bytes';
 import { METADATA_RECORD_TYPES, RECORD_TYPES, type MetadataRecord, type MetadataRecordType } from '../metadata-record';
 import type { RecordType } from '../records/record-type';
 import type { RecordMessage } from './record-message';
@@ -56,8 +56,10 @@ export function encodeMetadataRecord(record: MetadataRecord): Buffer {
 export function decodeMetadataRecord(value: Buffer): MetadataRecord {
   const reader = new ByteReader(value);
   const frameVersion = reader.unsignedVarint();
-  if (frameVersion !== FRAME_VERSION)
-    throw new MalformedInput(`unsupported metadata record frame version ${frameVersion}`);
+  if (frameVersion !== FRAME_VERSION) {
+    const message = `unsupported metadata record frame version ${frameVersion}`;
+    throw frameVersion > FRAME_VERSION ? new UnsupportedFormat(message) : new MalformedInput(message);
+  }
   const typeId = reader.unsignedVarint();
   const version = reader.unsignedVarint();
   const type = TYPES_BY_ID.get(typeId);

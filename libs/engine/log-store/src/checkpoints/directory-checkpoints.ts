@@ -35,7 +35,7 @@ export class DirectoryCheckpoints {
       return text === '' ? new Map() : parseOffsetCheckpoint(text);
     } catch (error) {
       if (!(error instanceof MalformedInput)) throw error;
-      this.logger.warn('ignored corrupt checkpoint file; using offset 0 for its partitions', {
+      this.logger.warn('ignored unreadable checkpoint file; using offset 0 for its partitions', {
         path: this.#path(kind),
         reason: error.message,
       });

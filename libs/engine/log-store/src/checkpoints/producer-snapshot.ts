@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, crc32c, MalformedInput } from '@milena/bytes';
+import { ByteReader, ByteWriter, crc32c, MalformedInput, UnsupportedFormat } from '@milena/bytes';
 import { NO_OFFSET, type Offset, type ProducerId, type TimestampMs } from '@milena/model';
 import type { ProducerBatch, ProducerEntry } from '@milena/replication';
 
@@ -50,7 +50,7 @@ export function encodeProducerSnapshot(entries: Iterable<ProducerEntry>): Buffer
 export function decodeProducerSnapshot(bytes: Buffer): readonly ProducerEntry[] {
   const reader = new ByteReader(bytes);
   const version = reader.int16();
-  if (version !== VERSION) throw new MalformedInput(`unsupported producer snapshot version ${version}`);
+  if (version !== VERSION) throw new UnsupportedFormat(`unsupported producer snapshot version ${version}`);
   const crc = reader.uint32();
   if (crc !== crc32c(bytes.subarray(ENTRIES_POSITION)))
     throw new MalformedInput('producer snapshot failed its CRC check');

@@ -54,7 +54,7 @@ export class ProducerSnapshots {
         const isDeleted = error instanceof DiskError && error.code === 'ENOENT';
         if (!(isDeleted || error instanceof MalformedInput)) throw error;
         this.logger.warn(
-          'deleted corrupt producer snapshot; rebuilding producer state from an older snapshot or the log',
+          'deleted unreadable producer snapshot; rebuilding producer state from an older snapshot or the log',
           { directory: this.dir, offset: at },
         );
         this.remove(at);

@@ -1,6 +1,6 @@
-import { ByteReader, ByteWriter, crc32c, MalformedInput } from '@milena/bytes';
+import { ByteReader, ByteWriter, crc32c, MalformedInput, UnsupportedFormat } from '@milena/bytes';
 import type { Offset } from '@milena/model';
-import { corruptObject, type RemoteResult } from '../remote-result';
+import { corruptObject, newerObject, type RemoteResult } from '../remote-result';
 
 /** "MLNA" in ASCII. */
 const MAGIC = 0x4d4c4e41;
@@ -28,15 +28,14 @@ export function decodeObject<T>(key: string, bytes: Buffer, readBody: (reader: B
     const reader = new ByteReader(bytes, 0, bytes.length - CRC_BYTES);
     check(reader.uint32() === MAGIC, 'Milena did not write it');
     const version = reader.uint16();
-    if (version !== FORMAT_VERSION) {
-      const message = `The object ${key} has format version ${version}, which this version of Milena cannot read.`;
-      return { ok: false, error: { kind: 'rejected', message } };
-    }
+    if (version !== FORMAT_VERSION) return newerObject(key, `it has format version ${version}`);
     check(readText(reader) === key, 'it was written under another key');
     const value = readBody(reader);
-    check(reader.remaining === 0, 'it has bytes after its end');
+    // The checksum covers these bytes, so their writer meant them.
+    if (reader.remaining > 0) return newerObject(key, 'it has unknown fields');
     return { ok: true, value };
   } catch (error) {
+    if (error instanceof UnsupportedFormat) return newerObject(key, error.message);
     if (error instanceof MalformedInput) return corruptObject(key, error.message);
     throw error;
   }

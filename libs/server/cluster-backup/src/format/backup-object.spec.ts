@@ -3,6 +3,7 @@ import type { Cipher, Platform } from '@milena/platform';
 import { createMemoryObjectService, createVirtualTime } from '@milena/platform/testing';
 import { encodeBackupObject, readBackupObject } from './backup-object';
 import { MetadataBackup } from './metadata-entries';
+import { RecoveryPoint } from './recovery-point';
 
 const KEY = 'backup/metadata/1';
 const URL = `s3://bucket/${KEY}`;
@@ -48,6 +49,19 @@ describe('an object of a backup', () => {
       service.objects.set(URL, Buffer.concat([bytes.subarray(0, HEADER_BYTES), ...blocks]));
       expect(await read()).toMatchObject({ error: { kind: 'corrupt' } });
     }
+  });
+
+  it.each([
+    ['an entry', Buffer.of(99)],
+    ['a frame of a metadata record', Buffer.of(1, 2, 2, 0)],
+    ['a type of metadata record', Buffer.of(1, 1, 127, 0)],
+    ['a record that backups did not have', Buffer.of(1, ...encodeMetadataRecord({ type: 'EndTransactionRecord' }))],
+  ])('is not corrupt if it has %s of a newer version', async (_, entry) => {
+    const { read } = await written([entry], { cipher: undefined });
+    const point = new RecoveryPoint('name', false);
+    expect(await read((each) => point.add(each))).toMatchObject({
+      error: { kind: 'rejected', isUnsupported: true, message: expect.stringContaining('newer version') },
+    });
   });
 
   it('is corrupt if it has a user but is not encrypted', async () => {

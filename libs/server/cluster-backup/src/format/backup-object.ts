@@ -2,11 +2,11 @@
 // whether the blocks are encrypted. A block is its length, its CRC-32C and its bytes, which are a flag for the last block
 // and entries with their lengths. The object's key and the block's index are authenticated with each block, so that blocks
 // cannot be reordered or dropped, and an old upload cannot be presented as a new one.
-import { ByteReader, ByteWriter, crc32c, MalformedInput } from '@milena/bytes';
+import { ByteReader, ByteWriter, crc32c, MalformedInput, UnsupportedFormat } from '@milena/bytes';
 import { UnsupportedMetadataRecord } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import { TimeSlicer, type ObjectBody, type ObjectStore } from '@milena/platform';
-import { corruptObject, type RemoteError, type RemoteResult } from '@milena/remote-log';
+import { corruptObject, newerObject, type RemoteResult } from '@milena/remote-log';
 import type { BackupContext } from '../backup-context';
 import { storeFailure } from '../store-failure';
 
@@ -19,16 +19,6 @@ const BLOCK_BYTES = 256 * 1024;
 const OBJECT_BYTES_MAX = 1024 * 1024 * 1024;
 
 type Context = Pick<BackupContext, 'platform' | 'cipher' | 'oldCipher' | 'signal'>;
-
-/** Why an object was not read. The store's own rejection of a request has the same kind, and proves nothing. */
-export interface ReadError extends RemoteError {
-  /** Set if the object's bytes need a key that the broker lacks, or a newer version of Milena. */
-  readonly isUnsupported?: true;
-}
-
-/** The outcome of reading an object of a backup. */
-export type ReadResult<T> =
-  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: ReadError };
 
 /** Encodes the object `key` in time slices, and encrypts it if the broker has a key. */
 export async function encodeBackupObject(
@@ -102,17 +92,18 @@ export async function readBackupObject(
   context: Context,
   { store, key }: { readonly store: ObjectStore; readonly key: string },
   onEntry: (entry: Buffer) => void,
-): Promise<ReadResult<void>> {
+): Promise<RemoteResult<void>> {
   const bytes = await store.get(key, OBJECT_BYTES_MAX, context.signal);
   if (!bytes.ok) return bytes;
-  const rejected = (problem: string): ReadResult<never> => ({
+  const rejected = (problem: string): RemoteResult<never> => ({
     ok: false,
     error: { kind: 'rejected', message: `The object ${key} ${problem}.`, isUnsupported: true },
   });
   try {
     const reader = new ByteReader(bytes.value);
     if (reader.uint32() !== MAGIC) throw new MalformedInput('Milena did not write it');
-    if (reader.uint16() !== FORMAT_VERSION) return rejected('has a format that this version of Milena cannot read');
+    const version = reader.uint16();
+    if (version !== FORMAT_VERSION) return newerObject(key, `it has format version ${version}`);
     const isEncrypted = reader.boolean();
     if (isEncrypted && context.cipher === undefined)
       return rejected("is encrypted. Set the source's remote.log.backup.encryption.key on the brokers");
@@ -122,7 +113,8 @@ export async function readBackupObject(
     await readBlocks(context, key, reader, onEntry);
     return { ok: true, value: undefined };
   } catch (error) {
-    if (error instanceof UnsupportedMetadataRecord) return rejected('was written by a newer version of Milena');
+    if (error instanceof UnsupportedMetadataRecord || error instanceof UnsupportedFormat)
+      return newerObject(key, error.message);
     if (error instanceof MalformedInput) return corruptObject(key, error.message);
     throw error;
   }

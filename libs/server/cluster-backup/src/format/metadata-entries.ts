@@ -1,4 +1,4 @@
-import { MalformedInput } from '@milena/bytes';
+import { MalformedInput, UnsupportedFormat } from '@milena/bytes';
 import { mayBeSecret, resolveTopicConfig, TOPIC_KEYS, type ServerConfig } from '@milena/config-schema';
 import {
   configResourceKey,
@@ -166,7 +166,7 @@ export class MetadataBackup {
       case 'UserScramCredentialRecord':
         return void this.users.set(record.user, [...(this.users.get(record.user) ?? []), record]);
       default:
-        throw new MalformedInput(`it has a ${record.type}`);
+        throw new UnsupportedFormat(`it has a ${record.type}`);
     }
   }
 

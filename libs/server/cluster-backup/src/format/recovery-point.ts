@@ -1,10 +1,10 @@
-import { ByteReader, ByteWriter, MalformedInput } from '@milena/bytes';
+import { ByteReader, ByteWriter, UnsupportedFormat } from '@milena/bytes';
 import type { Uuid } from '@milena/model';
 import type { ObjectStore } from '@milena/platform';
 import type { PartitionBackup } from '@milena/recovery-points';
-import { readText, writeText } from '@milena/remote-log';
+import { readText, writeText, type RemoteResult } from '@milena/remote-log';
 import type { BackupContext } from '../backup-context';
-import { readBackupObject, type ReadResult } from './backup-object';
+import { readBackupObject } from './backup-object';
 import { MetadataBackup } from './metadata-entries';
 import { decodeOffsetEntry } from './offset-entries';
 import { decodePartitionBackup, encodePartitionBackup } from './partition-entries';
@@ -79,7 +79,7 @@ export class RecoveryPoint {
         return void this.partitions.set(backup.topicId, ofTopic.set(backup.partition, backup));
       }
       default:
-        throw new MalformedInput('it has an entry of an unknown kind');
+        throw new UnsupportedFormat('it has an entry of an unknown kind');
     }
   }
 
@@ -93,7 +93,7 @@ export async function readPoint(
   context: BackupContext,
   store: ObjectStore,
   name: string,
-): Promise<ReadResult<RecoveryPoint>> {
+): Promise<RemoteResult<RecoveryPoint>> {
   const point = new RecoveryPoint(name, context.cipher !== undefined);
   const read = await readBackupObject(context, { store, key: POINTS_PREFIX + name }, (entry) => point.add(entry));
   return read.ok ? { ok: true, value: point } : read;

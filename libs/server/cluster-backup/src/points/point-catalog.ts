@@ -2,9 +2,8 @@ import { storeGeneration, type MetadataImage, type TopicDefinition } from '@mile
 import { success, type Result, type Uuid } from '@milena/model';
 import { SerialQueue } from '@milena/platform';
 import { partitionKey, pointName, pointRank, type PartitionBackup } from '@milena/recovery-points';
-import { isObjectLost, listObjects } from '@milena/remote-log';
+import { isObjectLost, listObjects, type RemoteError, type RemoteResult } from '@milena/remote-log';
 import { withoutOldKey, type BackupContext } from '../backup-context';
-import type { ReadError, ReadResult } from '../format/backup-object';
 import { backupSegmentKey, listPoints, PURGED_PREFIX } from '../format/point-keys';
 import { readPoint, type RecoveryPoint } from '../format/recovery-point';
 import { storeFailure } from '../store-failure';
@@ -41,7 +40,7 @@ export class PointCatalog {
   /** The last definition of each deleted topic, and the last point that has it. */
   readonly #definitions = new Map<Uuid, { readonly point: string; readonly definition: TopicDefinition }>();
   /** The outcome of the last download of each point. */
-  readonly #outcomes = new Map<string, 'read' | ReadError>();
+  readonly #outcomes = new Map<string, 'read' | RemoteError>();
   #newest: { readonly name: string; readonly backups: Backups } | undefined;
   readonly #refreshes = new SerialQueue();
 
@@ -64,7 +63,7 @@ export class PointCatalog {
     return newest.error.kind === 'rejected' ? success(new Map()) : storeFailure(newest.error);
   }
 
-  async #readNewest(image: MetadataImage): Promise<ReadResult<Backups>> {
+  async #readNewest(image: MetadataImage): Promise<RemoteResult<Backups>> {
     const name = completePoint(image);
     if (name === undefined) return { ok: true, value: new Map() };
     if (this.#newest?.name === name) return { ok: true, value: this.#newest.backups };
@@ -81,7 +80,7 @@ export class PointCatalog {
    * while the store rejects the download of a point, whose topics the report would lack.
    */
   async refreshIfBehind(): Promise<Result<void>> {
-    const rejection = (): ReadError | undefined =>
+    const rejection = (): RemoteError | undefined =>
       this.names.map((name) => this.#errorOf(name)).find((error) => error !== undefined && !isUnreadable(error));
     const isCurrent = this.names.includes(completePoint(this.context.image()) ?? '') && rejection() === undefined;
     const refreshed = isCurrent ? success(undefined) : await this.refresh();
@@ -144,7 +143,7 @@ export class PointCatalog {
     return this.names.filter((name) => this.#outcomes.get(name) !== 'read');
   }
 
-  #errorOf(name: string): ReadError | undefined {
+  #errorOf(name: string): RemoteError | undefined {
     const outcome = this.#outcomes.get(name);
     return outcome === 'read' ? undefined : outcome;
   }
@@ -210,6 +209,6 @@ export class PointCatalog {
 }
 
 /** Whether a point is lost, or was written with another key or by a newer version. */
-function isUnreadable(error: ReadError): boolean {
+function isUnreadable(error: RemoteError): boolean {
   return isObjectLost(error) || error.isUnsupported === true;
 }

@@ -1,4 +1,4 @@
-import { MalformedInput } from '@milena/bytes';
+import { MalformedInput, UnsupportedFormat } from '@milena/bytes';
 import { decodeProducerSnapshot } from '@milena/log-store';
 import {
   addOffset,
@@ -198,6 +198,8 @@ export class RemoteRecovery {
     try {
       return success({ ...point.value, producers: decodeProducerSnapshot(point.value.producerSnapshot) });
     } catch (error) {
+      if (error instanceof UnsupportedFormat)
+        return failure('UNSUPPORTED_VERSION', `A newer version of Milena wrote the remote log: ${error.message}`);
       if (!(error instanceof MalformedInput)) throw error;
       return failure(
         'CORRUPT_MESSAGE',
