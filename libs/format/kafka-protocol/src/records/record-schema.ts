@@ -10,6 +10,8 @@ import { compileMessageWriter } from '../message-writer';
 export interface RecordSchema<F extends Fields> {
   readonly versionMin: number;
   readonly versionMax: number;
+  /** The definition, which the check of the stored formats compares with its record. */
+  readonly layout: { readonly fields: F; readonly flexibleFrom: number };
   encode(version: number, message: MessageInput<F>): Buffer;
   /**
    * Decodes a key or value. Throws MalformedInput for invalid bytes or an unknown version. Byte fields are views into
@@ -35,6 +37,7 @@ export function defineRecordSchema<F extends Fields>(fields: F, versions: Record
   return {
     versionMin: min,
     versionMax: max,
+    layout: { fields, flexibleFrom },
     encode(version, message) {
       const codec = codecs[version - min];
       invariant(codec !== undefined, 'the record must have a schema for this version', { version });
