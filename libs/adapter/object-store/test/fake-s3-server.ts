@@ -18,12 +18,14 @@ export class FakeS3Server {
   /** Handlers that replace S3's behaviour, each for one request. */
   readonly script: Handler[] = [];
   readonly requests: IncomingMessage[] = [];
+  /** Checks each request that is not scripted. Returns true after it has sent an error. */
+  refuses: (request: IncomingMessage, response: ServerResponse) => boolean = () => false;
   readonly #server = createServer((request, response) => {
     this.requests.push(request);
     const scripted = this.script.shift();
     if (scripted !== undefined) return void scripted(request, response);
     buffer(request).then(
-      (body) => this.#serve(request, body, response),
+      (body) => this.refuses(request, response) || this.#serve(request, body, response),
       () => {},
     );
   });

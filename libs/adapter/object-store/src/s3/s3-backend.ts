@@ -67,7 +67,7 @@ export class S3Backend implements StoreBackend {
   }
 
   put(key: string, content: ObjectContent, { ifAbsent }: { ifAbsent: boolean }, call: StoreCall): Promise<void> {
-    return this.#connection.send(call, async (client, { PutObjectCommand }) => {
+    return this.#connection.sendOnce(call, async (client, { PutObjectCommand }) => {
       // The SDK does not hash a stream, which saves most of the CPU time of an upload.
       const Body = Readable.from(content.pieces, { objectMode: false });
       // The SDK does not notice a failure of the stream. The failure of the call aborts the request.
@@ -159,8 +159,11 @@ export class S3Backend implements StoreBackend {
       const command = new CopyObjectCommand({ ...this.#object(newKey), CopySource: `${bucket}/${source.Key}` });
       const { CopyObjectResult } = await client.send(command, options).catch(async (error: unknown) => {
         // SeaweedFS reports a missing source as an invalid argument. A read then fails with NoSuchKey.
-        const isAmbiguous = (error as Error).name === 'InvalidArgument';
-        if (isAmbiguous) await client.send(new GetObjectCommand({ ...source, Range: 'bytes=0-0' }), options);
+        if ((error as Error).name !== 'InvalidArgument') throw error;
+        await client.send(new GetObjectCommand({ ...source, Range: 'bytes=0-0' }), options).catch((cause: unknown) => {
+          // Any other error is about the source's bucket, which may be in another region.
+          if ((cause as Error).name === 'NoSuchKey') throw cause;
+        });
         throw error;
       });
       // S3 sends the status 200 before it copies, so only the body tells whether the copy was made.

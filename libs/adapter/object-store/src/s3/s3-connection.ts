@@ -3,7 +3,7 @@ import { Agent as HttpsAgent } from 'node:https';
 import { createRequire } from 'node:module';
 import type * as Sdk from '@aws-sdk/client-s3';
 import { StoreFailure, type StoreCall } from '../store-backend';
-import { s3Failure } from './s3-failure';
+import { bucketRegionOf, s3Failure } from './s3-failure';
 
 /** How to reach S3. Credentials come only from the default chain of the AWS SDK. */
 export interface S3Settings {
@@ -24,7 +24,17 @@ export interface S3Settings {
 const AGENT_OPTIONS = { keepAlive: true, maxSockets: Infinity, maxFreeSockets: 64, timeout: 5_000 };
 /** A page of a listing is smaller, even with 1,000 keys of 1,024 characters that XML must escape. */
 const RESPONSE_BYTES_MAX = 8 * 1024 * 1024;
+const CREDENTIAL_PARTS = ['accessKeyId', 'secretAccessKey', 'sessionToken'] as const;
+/** The client passes this on to its credential chain, which would otherwise read each file once per process. */
+const CREDENTIAL_CHAIN_OPTIONS = { ignoreCache: true };
 const ignore = () => {};
+
+type Request<T> = (client: Sdk.S3Client, sdk: typeof Sdk) => Promise<T>;
+type Credentials = Awaited<ReturnType<Sdk.S3Client['config']['credentials']>>;
+/** `outdated`: the request failed, and the connection has since changed its region or its credentials. */
+type Attempt<T> =
+  | { readonly kind: 'served'; readonly value: T }
+  | { readonly kind: 'outdated'; readonly failure: unknown; readonly change: string };
 
 /** Reads the body of a response other than an object's content. The SDK would buffer a body of any size. */
 async function collectResponse(body: AsyncIterable<Buffer>): Promise<Buffer> {
@@ -39,13 +49,15 @@ async function collectResponse(body: AsyncIterable<Buffer>): Promise<Buffer> {
 }
 
 /**
- * The client of the AWS SDK. Loading the SDK blocks the event loop for about 300 ms of CPU time. The constructor does
+ * The client of the AWS SDK for one bucket. Loading the SDK blocks the event loop for about 300 ms of CPU time. The constructor does
  * it, because at the first request a broker has a session, which it would lose on a busy machine.
  */
 export class S3Connection {
   readonly #agents: { readonly httpAgent: HttpAgent; readonly httpsAgent: HttpsAgent };
   readonly #sdk = createRequire(__filename)('@aws-sdk/client-s3') as typeof Sdk;
   #client: Sdk.S3Client | undefined;
+  /** The region that S3 has named for the bucket. A restore may read a bucket outside the configured region. */
+  #bucketRegion: string | undefined;
 
   constructor(private readonly settings: S3Settings) {
     this.#agents = {
@@ -54,28 +66,72 @@ export class S3Connection {
     };
   }
 
-  /** Runs `request` once there are credentials, and classifies its error. */
-  async send<T>(call: StoreCall, request: (client: Sdk.S3Client, sdk: typeof Sdk) => Promise<T>): Promise<T> {
+  /**
+   * Runs `request`, and classifies its error. If the error shows that the bucket is in another region or that the
+   * credentials were replaced, later requests use the new ones, and this one is repeated once.
+   */
+  async send<T>(call: StoreCall, request: Request<T>): Promise<T> {
+    const first = await this.#attempt(call, request);
+    const last = first.kind === 'outdated' ? await this.#attempt(call, request) : first;
+    if (last.kind === 'outdated') throw last.failure;
+    return last.value;
+  }
+
+  /** Like `send`, for a request whose body can be read only once. It fails as `unavailable` instead of being repeated. */
+  async sendOnce<T>(call: StoreCall, request: Request<T>): Promise<T> {
+    const attempt = await this.#attempt(call, request);
+    if (attempt.kind === 'outdated') throw new StoreFailure('unavailable', `${attempt.change}; try again`);
+    return attempt.value;
+  }
+
+  async #attempt<T>(call: StoreCall, request: Request<T>): Promise<Attempt<T>> {
     const client = (this.#client ??= this.#createClient());
     call.reportProgress();
-    await client.config.region().catch(() => {
+    const region = await client.config.region().catch(() => {
       throw new StoreFailure('rejected', 'the region is missing or invalid; set remote.log.storage.s3.region');
     });
-    await this.#findCredentials(client, call);
+    const credentials = await this.#findCredentials(client, call);
     call.signal.throwIfAborted();
-    return request(client, this.#sdk).catch((error: unknown) => {
-      throw s3Failure(error);
-    });
+    try {
+      return { kind: 'served', value: await request(client, this.#sdk) };
+    } catch (error) {
+      const failure = s3Failure(error);
+      const bucketRegion = bucketRegionOf(error) ?? region;
+      // The SDK's `followRegionRedirects` would ask the wrong region first in every request.
+      if (bucketRegion !== region) {
+        this.#bucketRegion = bucketRegion;
+        if (this.#client === client) this.#client = undefined;
+        return { kind: 'outdated', failure, change: `the bucket is in the region ${bucketRegion}` };
+      }
+      const isDenied = failure instanceof StoreFailure && failure.kind === 'denied';
+      if (isDenied && (await this.#tryNewCredentials(credentials)))
+        return { kind: 'outdated', failure, change: 'the credentials have changed' };
+      throw failure;
+    }
+  }
+
+  /**
+   * Switches to the credentials that a new lookup finds, if they differ. The SDK renews only those with an expiry time,
+   * which the keys in a credentials file never have.
+   */
+  async #tryNewCredentials(denied: Credentials): Promise<boolean> {
+    if (denied.expiration !== undefined) return false;
+    const client = this.#createClient();
+    const found = await client.config.credentials().catch(() => denied);
+    // An unchanged client stays, because it has learned the skew of this machine's clock.
+    if (CREDENTIAL_PARTS.every((part) => found[part] === denied[part])) return false;
+    this.#client = client;
+    return true;
   }
 
   /** The SDK cannot abort a lookup, and lets later requests wait for the same one. Only a new client starts another. */
-  async #findCredentials(client: Sdk.S3Client, { signal }: StoreCall): Promise<void> {
+  async #findCredentials(client: Sdk.S3Client, { signal }: StoreCall): Promise<Credentials> {
     const discard = () => {
       if (this.#client === client) this.#client = undefined;
     };
     signal.addEventListener('abort', discard);
     try {
-      await client.config.credentials();
+      return await client.config.credentials();
     } catch (error) {
       throw new StoreFailure('denied', `failed to get AWS credentials: ${(error as Error).message}`);
     } finally {
@@ -86,10 +142,11 @@ export class S3Connection {
   #createClient(): Sdk.S3Client {
     const { endpoint, isPathStyle } = this.settings;
     const fallbackRegion = endpoint === undefined ? undefined : process.env['AWS_REGION'] || 'us-east-1';
-    const region = this.settings.region ?? fallbackRegion;
+    const region = this.#bucketRegion ?? this.settings.region ?? fallbackRegion;
     return new this.#sdk.S3Client({
       ...(endpoint !== undefined && { endpoint }),
       ...(region !== undefined && { region }),
+      ...CREDENTIAL_CHAIN_OPTIONS,
       forcePathStyle: isPathStyle ?? endpoint !== undefined,
       maxAttempts: 1,
       // Several compatible stores reject the SDK's checksums, and Milena's objects have their own.

@@ -8,6 +8,7 @@ const KIND_OF_CODE = new Map<string, StoreErrorKind>([
   ['AccessDenied', 'denied'],
   ['ExpiredToken', 'denied'],
   ['InvalidToken', 'denied'],
+  ['TokenRefreshRequired', 'denied'],
   ['SlowDown', 'throttled'],
   ['InternalError', 'unavailable'],
   ['IncompleteBody', 'unavailable'],
@@ -29,6 +30,14 @@ function kindOfStatus(status: number): StoreErrorKind {
 /** The HTTP status of an error of the SDK, if a response caused the error. */
 export function httpStatusOf(error: unknown): number | undefined {
   return (Object(error) as { $metadata?: { httpStatusCode?: number } }).$metadata?.httpStatusCode;
+}
+
+/** The bucket's region, if the response that caused an error of the SDK names it. */
+export function bucketRegionOf(error: unknown): string | undefined {
+  const { $response, Region } = Object(error) as { $response?: { headers?: Record<string, string> }; Region?: string };
+  const region = $response?.headers?.['x-amz-bucket-region'] ?? Region;
+  // The region becomes part of a host name.
+  return typeof region === 'string' && /^[a-z\d]+(-[a-z\d]+)*$/i.test(region) ? region : undefined;
 }
 
 /** Classifies an error of the SDK. An error without a response, such as a failed connection, is returned as it is. */

@@ -34,7 +34,7 @@ const STORE_KEYS = {
   'remote.log.storage.s3.region': {
     ...OWN,
     type: 'string',
-    doc: "Region of the S3 bucket. If it is not set, the broker uses the AWS SDK's sources, such as the environment variable AWS_REGION.",
+    doc: "Region of the S3 bucket. If it is not set, the broker uses the AWS SDK's sources, such as the environment variable AWS_REGION. If S3 names another region for a bucket, such as that of a restore, the broker uses that one.",
   },
   'remote.log.storage.s3.path.style': {
     ...OWN,

@@ -1,7 +1,7 @@
 import type { Uuid } from '@milena/model';
 import { pause, type ObjectStore, type Platform, type StoreResult } from '@milena/platform';
-import { listObjects } from '@milena/remote-log';
-import { intervalMsOf } from './compare-heartbeats';
+import { listObjects, versionPrefix } from '@milena/remote-log';
+import { intervalMsOf, sequenceOf } from './compare-heartbeats';
 
 export interface HeartbeatWatchOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers'>;
@@ -54,6 +54,12 @@ export class HeartbeatWatch {
     const key = keys.at(-1) ?? prefix;
     if (key !== this.#newest?.key) this.#newest = { key, sinceMs: this.options.platform.clock.monotonicMs() };
     return { ok: true, value: keys.map((each) => each.slice(prefix.length)) };
+  }
+
+  /** Lists from the newest known heartbeat on, which skips the delete markers of older ones in a versioned bucket. */
+  listNewest(storageId: Uuid): Promise<StoreResult<readonly string[]>> {
+    const [, newest = ''] = this.#newest?.key.split(heartbeatPrefix(storageId)) ?? [];
+    return this.list(storageId, versionPrefix(sequenceOf(newest)));
   }
 
   /**

@@ -1,6 +1,6 @@
 import type { MetadataImage } from '@milena/metadata';
 import { failure, success } from '@milena/model';
-import { silentLogger } from '@milena/platform';
+import { pause, silentLogger, type ObjectStore } from '@milena/platform';
 import { createMemoryObjectService, createSeededRandom, createVirtualTime } from '@milena/platform/testing';
 import { markerKey, newObjectName, objectKey, parseMarkerKey } from '@milena/remote-log';
 import { TOPIC } from '@milena/replica-manager/testing';
@@ -77,4 +77,48 @@ it('takes the store over if the controller has lost the heartbeat that this brok
     await time.advance(1000);
   }
   expect(generations).toEqual([1]);
+});
+
+it('does not list the delete markers that old heartbeats leave in a versioned bucket', async () => {
+  const time = createVirtualTime();
+  const service = createMemoryObjectService(time.timers);
+  const bucket = service.open(URL);
+  const markers: string[] = [];
+  let skippedMax = 0;
+  const store: ObjectStore = Object.assign(service.open(URL), {
+    delete(keys, signal) {
+      markers.push(...keys);
+      return bucket.delete(keys, signal);
+    },
+    list(prefix, after, signal) {
+      const skipped = markers.filter((key) => key.startsWith(prefix) && key > (after ?? ''));
+      skippedMax = Math.max(skippedMax, skipped.length);
+      return bucket.list(prefix, after, signal);
+    },
+  } satisfies Partial<ObjectStore>);
+  const platform = { clock: time.clock, timers: time.timers, random: createSeededRandom(1), logger: silentLogger };
+  const shared = { platform, store, intervalMs: 1000, signal: new AbortController().signal };
+  let state = image.remoteStorage!;
+  const history = new StoreHistory({
+    ...shared,
+    nodeId: 1,
+    incarnationId: TOPIC.id,
+    image: () => image,
+    watch: new HeartbeatWatch(shared),
+    controller: {
+      async updateStorage({ heartbeat }) {
+        if (heartbeat !== undefined) state = { ...state, heartbeat, previousHeartbeat: state.heartbeat };
+        return success(state);
+      },
+    },
+  });
+  const ofRestore = new HeartbeatWatch(shared);
+  for (let interval = 0; interval < 20; interval += 1) {
+    await time.resolve(history.verify());
+    expect(await time.resolve(ofRestore.listNewest(TOPIC.id))).toMatchObject({ value: { length: interval ? 2 : 1 } });
+    await time.resolve(pause(time.timers, shared.intervalMs, shared.signal));
+  }
+
+  const heartbeats = service.keys(URL).filter((key) => key.startsWith(heartbeatPrefix(TOPIC.id))).length;
+  expect({ heartbeats, markers: markers.length, skippedMax }).toEqual({ heartbeats: 2, markers: 18, skippedMax: 0 });
 });

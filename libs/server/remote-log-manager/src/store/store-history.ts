@@ -56,6 +56,8 @@ export class StoreHistory {
   /** The sequence number of the heartbeat that was the newest when this broker began to check, or last found a fork. */
   #initialSequence: number | undefined;
   #wasShared = false;
+  /** Where the search for old heartbeats continues. In a versioned bucket, each one before it has left a delete marker. */
+  #lastDeletedKey: string | undefined;
   /** An object that shows that the store is ahead of the cluster, although the heartbeats agree. */
   #laterUpload: ParsedKey | undefined;
 
@@ -207,20 +209,24 @@ export class StoreHistory {
       return sequenceOf(replacedHeartbeat) > (this.#initialSequence ?? Infinity) ? undefined : unverified(writeError);
     if (state.heartbeat !== heartbeat) return undefined;
     const prefix = heartbeatPrefix(state.storageId);
-    const page = await store.list(prefix, undefined, signal);
+    const page = await store.list(prefix, this.#lastDeletedKey, signal);
     const keys = page.ok ? page.value.objects.map(({ key }) => key) : [];
     const old = keys.filter((key) => key < prefix + versionPrefix(sequenceOf(replacedHeartbeat)));
-    await this.#deleteOld(old);
+    if (await this.#deleteOld(old)) this.#lastDeletedKey = old.at(-1);
     return undefined;
   }
 
-  /** Deletes old heartbeats or proofs. They are empty, so a failure can wait for the next heartbeat or start. */
-  async #deleteOld(keys: readonly string[]): Promise<void> {
+  /**
+   * Deletes old heartbeats or proofs, and returns whether it has deleted any. They are empty, so a failure can wait for
+   * the next heartbeat or start.
+   */
+  async #deleteOld(keys: readonly string[]): Promise<boolean> {
     const { store, signal, platform } = this.options;
-    if (keys.length === 0) return;
+    if (keys.length === 0) return false;
     const deleted = await store.delete(keys.slice(0, OBJECT_KEYS_MAX), signal);
     if (!deleted.ok)
       platform.logger.debug('failed to delete old heartbeats or proofs', { error: deleted.error.message });
+    return deleted.ok;
   }
 
   /** Looks for uploads that a copy of the cluster has made between the last heartbeat and its end. */

@@ -193,7 +193,7 @@ export class StoreOwnership {
     if (verdict === OWNED) return this.#history.verify();
     if (verdict.ownership !== 'awaiting-restore' || owner === undefined) return verdict;
     // The take-over then knows at once for how long the source has been silent.
-    const listed = await this.#watch.list(owner.storageId, '');
+    const listed = await this.#watch.listNewest(owner.storageId);
     return listed.ok ? verdict : unverified(listed.error.message);
   }
 
