@@ -33,9 +33,11 @@ export async function createClientListener(
   if (problems.length > 0) throw new Error(problems.join('\n'));
   const audit = (event: object): void => logger.warn('failed to authenticate client', { ...event });
   const hosts = [...new Set([advertisedHost, 'localhost', '127.0.0.1', '::1'])];
+  const openKeyStores = (options: ReadonlyMap<string, string>) => loadTls().openHttpsStores(options, logger);
+  const shared = { passwords: new PasswordVerifier(), audit, logger, openKeyStores };
   return {
     protocol,
-    sasl: hasSasl ? new SaslAuthenticator(listener, { passwords: new PasswordVerifier(), audit, logger }) : undefined,
+    sasl: hasSasl ? new SaslAuthenticator(listener, shared) : undefined,
     tls: hasTls ? await loadTls().createTls(hosts, hasClientCertificates ? [...users.keys()] : [], logger) : undefined,
   };
 }

@@ -2,6 +2,8 @@
 import type { Logger } from '@milena/platform';
 import { createCertificateAuthority, createHandshake, issueCertificate, KeyStores, type KeyPair } from '@milena/tls';
 
+export { openHttpsStores } from '@milena/tls';
+
 const DAYS = 365;
 
 /** An RSA key takes about 0.1 s, so the clusters of one server share the CA and every certificate that they can. */

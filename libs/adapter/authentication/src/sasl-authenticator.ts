@@ -1,7 +1,7 @@
 import { hash, randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ListenerSecurity } from '@milena/config';
-import { jaasUsers } from '@milena/config-schema';
+import { jaasSslOptions, jaasUsers } from '@milena/config-schema';
 import type { MetadataImage, ScramMechanism } from '@milena/metadata';
 import type { Logger } from '@milena/platform';
 import { scramHashes } from '@milena/platform-node/scram-keys';
@@ -17,12 +17,21 @@ import {
   type SaslFailure,
 } from '@milena/security';
 import type { PasswordVerifier } from './password-verifier';
-import { createTokenCheck, type CheckToken } from './tokens';
+import { createTokenCheck, type CheckToken, type JwksTls } from './tokens';
 
 /** The client that is authenticating, and the metadata image that holds the SCRAM credentials. */
 export interface AuthenticatingClient {
   readonly remoteAddress: string;
   readonly image: () => MetadataImage;
+}
+
+/** What the authenticators of a node share. */
+interface Shared {
+  readonly passwords: PasswordVerifier;
+  readonly audit: Audit;
+  readonly logger: Logger;
+  /** Loads the stores that `ssl.*` options name, or throws. A callback, because `milena-kafka` loads that code on demand. */
+  readonly openKeyStores: (options: ReadonlyMap<string, string>) => JwksTls;
 }
 
 const newNonce = (): string => randomBytes(24).toString('hex');
@@ -35,15 +44,18 @@ export class SaslAuthenticator {
   readonly mechanisms: readonly string[];
   readonly #plainUsers: ReadonlyMap<string, string>;
   readonly #digestUsers: ReadonlyMap<string, string>;
+  readonly #jwksTls: JwksTls;
   #checkToken: Promise<CheckToken> | undefined;
 
+  /** Throws if a keystore or truststore for the JWKS endpoint cannot be loaded. */
   constructor(
     private readonly listener: ListenerSecurity,
-    private readonly shared: { readonly passwords: PasswordVerifier; readonly audit: Audit; readonly logger: Logger },
+    private readonly shared: Shared,
   ) {
     this.mechanisms = listener.keys().list('sasl.enabled.mechanisms');
     this.#plainUsers = jaasUsers(listener.keys('PLAIN').text('sasl.jaas.config'));
     this.#digestUsers = jaasUsers(listener.keys('DIGEST-MD5').text('sasl.jaas.config'));
+    this.#jwksTls = this.#openJwksTls();
   }
 
   /** Longest lifetime of a SASL session; 0 or less for no limit. */
@@ -95,6 +107,18 @@ export class SaslAuthenticator {
     );
   }
 
+  /** As in Kafka, only the JAAS options apply to the JWKS endpoint, and not the listener's own `ssl.*` keys. */
+  #openJwksTls(): JwksTls {
+    const keys = this.listener.keys('OAUTHBEARER');
+    const options = jaasSslOptions(keys.text('sasl.jaas.config'));
+    if (!this.mechanisms.includes('OAUTHBEARER') || options.size === 0) return () => ({});
+    try {
+      return this.shared.openKeyStores(options);
+    } catch (cause) {
+      throw new Error(`listener ${this.listener.name}: sasl.jaas.config: ${(cause as Error).message}`);
+    }
+  }
+
   #scram(mechanism: ScramMechanism, { image }: AuthenticatingClient) {
     return scramServer(scramHashes(mechanism), newNonce(), (user) =>
       this.shared.passwords.credential(image(), user, mechanism),
@@ -124,7 +148,7 @@ export class SaslAuthenticator {
   }
 
   async #token(token: string): Promise<SaslSuccess | SaslFailure> {
-    this.#checkToken ??= createTokenCheck(this.listener.keys('OAUTHBEARER'), this.shared.logger);
+    this.#checkToken ??= createTokenCheck(this.listener.keys('OAUTHBEARER'), this.#jwksTls, this.shared.logger);
     return (await this.#checkToken)(token);
   }
 

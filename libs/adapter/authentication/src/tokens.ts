@@ -1,7 +1,8 @@
-import { readFile } from 'node:fs/promises';
+import type { SecureContextOptions } from 'node:tls';
 import type { ServerConfig } from '@milena/config-schema';
 import type { Logger } from '@milena/platform';
 import type { SaslSuccess, SaslFailure } from '@milena/security';
+import { loggedUrl, readJwks } from './read-jwks';
 
 /** Accepted JWT signature algorithms. Asymmetric only: with a shared key, every broker could issue tokens. */
 const ALGORITHMS = [...['RS', 'PS', 'ES'].flatMap((kind) => [256, 384, 512].map((bits) => `${kind}${bits}`)), 'EdDSA'];
@@ -11,19 +12,19 @@ const COOLDOWN_MS = 5_000;
 /** Validates a JWT and resolves to its user or to the reason it is invalid. Never rejects. */
 export type CheckToken = (token: string) => Promise<SaslSuccess | SaslFailure>;
 
+/** Returns the TLS options for the next request to the JWKS endpoint. */
+export type JwksTls = () => SecureContextOptions;
+
 /** Creates a function that fetches the JWKS. If a fetch fails, the function returns the last JWKS that it fetched. */
-function createJwksFetcher(logger: Logger) {
+function createJwksFetcher(tls: JwksTls, logger: Logger) {
   let last = '{"keys":[]}';
-  return async (url: string, options: RequestInit): Promise<Response> => {
+  return async (address: string, { signal }: { readonly signal: AbortSignal }): Promise<Response> => {
+    const url = new URL(address);
     try {
-      const text = await (url.startsWith('file:')
-        ? readFile(new URL(url), 'utf8')
-        : (await fetch(url, options)).text());
-      if (!Array.isArray((JSON.parse(text) as { readonly keys?: unknown }).keys))
-        throw new Error('the document is not a JWKS: it has no "keys" array');
-      last = text;
+      last = await readJwks(url, { ...tls(), signal });
     } catch (error) {
       logger.error('failed to fetch JWKS; validating tokens with the last fetched keys, if any', {
+        url: loggedUrl(url),
         reason: (error as Error).message,
       });
     }
@@ -32,12 +33,12 @@ function createJwksFetcher(logger: Logger) {
 }
 
 /** Creates a JWT validator that checks signature, issuer, audience and expiry as configured by `sasl.oauthbearer.*`. */
-export async function createTokenCheck(keys: ServerConfig, logger: Logger): Promise<CheckToken> {
+export async function createTokenCheck(keys: ServerConfig, tls: JwksTls, logger: Logger): Promise<CheckToken> {
   const { createRemoteJWKSet, customFetch, errors, jwtVerify } = await import('jose');
   const keySet = createRemoteJWKSet(new URL(keys.string('sasl.oauthbearer.jwks.endpoint.url') ?? ''), {
     cacheMaxAge: keys.number('sasl.oauthbearer.jwks.endpoint.refresh.ms'),
     cooldownDuration: COOLDOWN_MS,
-    [customFetch]: createJwksFetcher(logger),
+    [customFetch]: createJwksFetcher(tls, logger),
   });
   const claim = keys.string('sasl.oauthbearer.sub.claim.name');
   const audience = [...keys.list('sasl.oauthbearer.expected.audience')];

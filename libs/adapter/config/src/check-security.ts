@@ -1,4 +1,11 @@
-import { jaasLoginModule, jaasUsers, type ConfigProblem, type ServerConfig } from '@milena/config-schema';
+import {
+  jaasLoginModule,
+  jaasSslOptions,
+  jaasUsers,
+  unsupportedSecurity,
+  type ConfigProblem,
+  type ServerConfig,
+} from '@milena/config-schema';
 import { endpointText, type Endpoint } from '@milena/model';
 import { protocolMap, SECURITY_PROTOCOLS, type ListenerSecurity } from './listener-security';
 import type { NodeConfig } from './node-config';
@@ -163,6 +170,10 @@ export function* saslFindings({ name, keys }: ListenerSecurity): Iterable<Findin
   for (const mechanism of mechanisms) yield* loginModuleFindings(name, mechanism, keys(mechanism));
   if (!mechanisms.includes('OAUTHBEARER')) return;
   const tokens = keys('OAUTHBEARER');
+  for (const [option, value] of jaasSslOptions(tokens.text('sasl.jaas.config'))) {
+    const problem = unsupportedSecurity(option, value);
+    if (problem !== undefined) yield ['sasl.jaas.config', `the option ${option} for the listener ${name} ${problem}`];
+  }
   const required = `is required for OAUTHBEARER on the listener ${name}`;
   if (!tokens.text('sasl.oauthbearer.expected.issuer')) yield ['sasl.oauthbearer.expected.issuer', required];
   const waiver = 'sasl.oauthbearer.allow.unverified.audience';

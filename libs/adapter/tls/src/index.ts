@@ -1,5 +1,5 @@
 export { issueCertificate, createCertificateAuthority, type KeyPair } from './certificates';
-export { clientOptions } from './client-options';
+export { clientOptions, openHttpsStores } from './client-options';
 export { exportPem, type PemSettings } from './export-pem';
 export { createHandshake, type Handshake, type TlsConnection } from './handshake';
 export { KeyStores, type SslKeys } from './key-stores';

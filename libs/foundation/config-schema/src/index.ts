@@ -13,7 +13,7 @@ export {
 } from './topic-config';
 export { listItems, parseValue } from './parse-value';
 export { DISK_RESERVE_RESUME_FACTOR, diskReserveBytes } from './disk-reserve-bytes';
-export { jaasLoginModule, jaasUsers, parseJaasFile } from './security/jaas-config';
+export { jaasLoginModule, jaasSslOptions, jaasUsers, parseJaasFile } from './security/jaas-config';
 export { nearestKey } from './nearest-key';
 export { mayBeSecret, validateBrokerConfig } from './broker-config-rules';
 export { checkConfigChanges } from './check-config-changes';

@@ -95,7 +95,7 @@ export const SECURITY_KEYS = {
     type: 'password',
     sensitive: true,
     syntax: parseJaasConfig,
-    doc: 'JAAS configuration whose `user_NAME="PASSWORD"` options define the users for SASL/PLAIN (in addition to users with SCRAM credentials) and for DIGEST-MD5 on the ZOOKEEPER listener. Milena reads the options but does not load the login module class.',
+    doc: 'JAAS configuration whose `user_NAME="PASSWORD"` options define the users for SASL/PLAIN (in addition to users with SCRAM credentials) and for DIGEST-MD5 on the ZOOKEEPER listener. For OAUTHBEARER, its `ssl.*` options configure TLS to the JWKS endpoint. Milena reads the options but does not load the login module class.',
   },
   'sasl.oauthbearer.allow.unverified.audience': {
     ...STATIC_CONFIG,

@@ -104,6 +104,11 @@ export function jaasUsers(text: string | undefined): ReadonlyMap<string, string>
   return new Map(users.map(([option, password]) => [option.slice(USER_PREFIX.length), password]));
 }
 
+/** The `ssl.*` options of a validated `sasl.jaas.config`, with which OAUTHBEARER connects to the JWKS endpoint. */
+export function jaasSslOptions(text: string | undefined): ReadonlyMap<string, string> {
+  return new Map([...(jaasLoginModule(text)?.options ?? [])].filter(([option]) => option.startsWith('ssl.')));
+}
+
 function tokenize(text: string): readonly Token[] {
   return [...text.matchAll(TOKEN)].flatMap(({ 0: symbol, index: at, groups = {} }): Token[] => {
     const { skipped, word, quoted } = groups;

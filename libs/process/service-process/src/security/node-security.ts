@@ -16,7 +16,15 @@ import {
   SERVICE_CALLERS,
   type Audit,
 } from '@milena/security';
-import { clientOptions, createHandshake, KeyStores, requireServerUri, type Handshake, type SslKeys } from '@milena/tls';
+import {
+  clientOptions,
+  createHandshake,
+  KeyStores,
+  openHttpsStores,
+  requireServerUri,
+  type Handshake,
+  type SslKeys,
+} from '@milena/tls';
 import { callingListener, checkOwnRoles } from './check-own-roles';
 
 const SERVICE_TLS_VERSION = 'TLSv1.3';
@@ -72,9 +80,13 @@ export class NodeSecurity {
   /** The SASL authenticator of a listener; undefined if the listener has no SASL. */
   saslAuthenticator(listener: string): SaslAuthenticator | undefined {
     const security = this.config.security(listener);
-    return security.hasSasl
-      ? new SaslAuthenticator(security, { passwords: this.#passwords, audit: this.audit, logger: this.logger })
-      : undefined;
+    if (!security.hasSasl) return undefined;
+    return new SaslAuthenticator(security, {
+      passwords: this.#passwords,
+      audit: this.audit,
+      logger: this.logger,
+      openKeyStores: (options) => openHttpsStores(options, this.logger.child({ listener })),
+    });
   }
 
   /**
