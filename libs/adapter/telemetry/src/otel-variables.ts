@@ -1,97 +1,92 @@
-/** The protocol with which spans are sent to the collector. */
-export type OtlpProtocol = 'grpc' | 'http/protobuf' | 'http/json';
+import { OtelReader } from './otel-reader';
+import { otlpVariableOf, otlpVariables, type OtlpVariables } from './otlp-variables';
 
 /** Which traces are recorded. */
 export interface OtelSampling {
-  /** Whether a caller's sampling decision takes precedence over a `ratio` of 0. It always does over other ratios. */
+  /** Whether a caller's sampling decision takes precedence over a `ratio` of 0 or 1. It always does over other ratios. */
   readonly followsParent: boolean;
   /** Fraction of requests that is traced when no parent decides, from 0 to 1. */
   readonly ratio: number;
 }
 
-/**
- * The tracing settings from the OTEL_* variables. The exporters read endpoints, headers, timeouts and certificates
- * themselves.
- */
+/** The tracing settings from the OTEL_* variables. */
 export interface OtelVariables {
-  readonly protocol: OtlpProtocol;
+  /** Undefined if the endpoint is invalid, or set only in a configuration file. */
+  readonly exporter: OtlpVariables | undefined;
   readonly sampling: OtelSampling;
-  /**
-   * Export interval, export timeout and queue limits of the batch span processor. Unset values use the SDK's defaults.
-   */
-  readonly batching: {
-    readonly scheduledDelayMillis?: number;
-    readonly maxQueueSize?: number;
-    readonly maxExportBatchSize?: number;
-    readonly exportTimeoutMillis?: number;
-  };
+  /** The options of the SDK's batch span processor that are set. */
+  readonly batching: Readonly<Record<string, number>>;
+  /** The SDK's span limits that are set. */
+  readonly spanLimits: Readonly<Record<string, number>>;
   /** Warnings about invalid or unsupported values, which are ignored. */
   readonly problems: readonly string[];
 }
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
-const PROTOCOLS: readonly string[] = ['grpc', 'http/protobuf', 'http/json'] satisfies OtlpProtocol[];
-const BATCHING = {
-  scheduledDelayMillis: 'OTEL_BSP_SCHEDULE_DELAY',
-  maxQueueSize: 'OTEL_BSP_MAX_QUEUE_SIZE',
-  maxExportBatchSize: 'OTEL_BSP_MAX_EXPORT_BATCH_SIZE',
-  exportTimeoutMillis: 'OTEL_BSP_EXPORT_TIMEOUT',
-} as const;
+const SAMPLERS = ['always_on', 'always_off', 'traceidratio'].flatMap((name) => [name, `parentbased_${name}`]);
+const CONFIG_FILES = ['OTEL_CONFIG_FILE', 'OTEL_EXPERIMENTAL_CONFIG_FILE'];
+const DEFAULT_QUEUE_SIZE = 2_048;
 
 /**
  * Reads the environment variables of the OpenTelemetry specification. Returns undefined if none of them enables
  * tracing, or if one disables it.
  */
-export function otelVariables(environment: Environment): OtelVariables | undefined {
-  const read = (name: string): string | undefined => {
-    const text = environment[name]?.trim();
-    return text === '' ? undefined : text;
-  };
-  const exporters = read('OTEL_TRACES_EXPORTER')
-    ?.split(',')
-    .map((name) => name.trim());
-  const requested = read('OTEL_EXPORTER_OTLP_TRACES_ENDPOINT') ?? read('OTEL_EXPORTER_OTLP_ENDPOINT') ?? exporters;
-  if (requested === undefined || read('OTEL_SDK_DISABLED')?.toLowerCase() === 'true') return undefined;
-  if (exporters?.includes('none') === true) return undefined;
-  const problems = (exporters ?? [])
-    .filter((name) => name !== 'otlp')
-    .map((name) => `OTEL_TRACES_EXPORTER: ${name} is not supported; traces are exported with otlp`);
-  const protocol = read('OTEL_EXPORTER_OTLP_TRACES_PROTOCOL') ?? read('OTEL_EXPORTER_OTLP_PROTOCOL') ?? 'http/protobuf';
-  const isKnown = PROTOCOLS.includes(protocol);
-  if (!isKnown) problems.push(`OTEL_EXPORTER_OTLP_PROTOCOL: ${protocol} is not one of ${PROTOCOLS.join(', ')}`);
+export function otelVariables(environment: Readonly<Record<string, string | undefined>>): OtelVariables | undefined {
+  const reader = new OtelReader(environment);
+  const { problems } = reader;
+  const isRequested = (otlpVariableOf(reader, 'ENDPOINT') ?? reader.text('OTEL_TRACES_EXPORTER')) !== undefined;
+  const files = CONFIG_FILES.filter((name) => reader.text(name) !== undefined);
+  if (!isRequested && files.length === 0) return undefined;
+  if (reader.isTrue('OTEL_SDK_DISABLED')) return undefined;
+  if (reader.someOf('OTEL_TRACES_EXPORTER', ['otlp', 'none']).includes('none')) return undefined;
+  for (const name of files) problems.push(`${name} is not supported; use the other OTEL_* variables`);
+  reader.someOf('OTEL_PROPAGATORS', ['tracecontext', 'baggage']);
+  reader.checkPairs('OTEL_RESOURCE_ATTRIBUTES', /^[^=]+=[^=]*$/, 'all entries are ignored');
   return {
-    protocol: isKnown ? (protocol as OtlpProtocol) : 'http/protobuf',
-    sampling: sampling(read('OTEL_TRACES_SAMPLER'), read('OTEL_TRACES_SAMPLER_ARG'), problems),
-    batching: batching(read, problems),
+    exporter: isRequested ? otlpVariables(reader) : undefined,
+    sampling: sampling(reader),
+    batching: batching(reader),
+    spanLimits: spanLimits(reader),
     problems,
   };
 }
 
-function sampling(name: string | undefined, argument: string | undefined, problems: string[]): OtelSampling {
-  const all = { followsParent: true, ratio: 1 };
-  if (name === undefined) return all;
-  const match = /^(parentbased_)?(always_on|always_off|traceidratio)$/.exec(name);
-  if (match === null) {
-    problems.push(`OTEL_TRACES_SAMPLER: ${name} is not supported; every trace is recorded`);
-    return all;
-  }
-  const followsParent = match[1] !== undefined;
-  if (match[2] !== 'traceidratio') return { followsParent, ratio: match[2] === 'always_on' ? 1 : 0 };
+function sampling(reader: OtelReader): OtelSampling {
+  const name = reader.oneOf('OTEL_TRACES_SAMPLER', SAMPLERS) ?? 'parentbased_always_on';
+  const followsParent = name.startsWith('parentbased_');
+  if (!name.endsWith('traceidratio')) return { followsParent, ratio: name.endsWith('always_on') ? 1 : 0 };
+  const argument = reader.text('OTEL_TRACES_SAMPLER_ARG');
   const ratio = Number(argument ?? '1');
   if (ratio >= 0 && ratio <= 1) return { followsParent, ratio };
-  problems.push(`OTEL_TRACES_SAMPLER_ARG: ${argument} is not a number from 0 to 1; every trace is recorded`);
+  reader.problems.push(`OTEL_TRACES_SAMPLER_ARG: ${argument} is not a number from 0 to 1; every trace is recorded`);
   return { followsParent, ratio: 1 };
 }
 
-function batching(read: (name: string) => string | undefined, problems: string[]): OtelVariables['batching'] {
-  const given: Record<string, number> = {};
-  for (const [setting, name] of Object.entries(BATCHING)) {
-    const text = read(name);
-    if (text === undefined) continue;
-    const value = Number(text);
-    if (Number.isSafeInteger(value) && value > 0) given[setting] = value;
-    else problems.push(`${name}: ${text} is not a positive integer`);
-  }
-  return given;
+function batching(reader: OtelReader): OtelVariables['batching'] {
+  const maxQueueSize = reader.integer('OTEL_BSP_MAX_QUEUE_SIZE', { min: 1 });
+  const batchSizes = { min: 1, max: maxQueueSize ?? DEFAULT_QUEUE_SIZE };
+  return withoutUnset({
+    maxQueueSize,
+    maxExportBatchSize: reader.integer('OTEL_BSP_MAX_EXPORT_BATCH_SIZE', batchSizes),
+    scheduledDelayMillis: reader.integer('OTEL_BSP_SCHEDULE_DELAY'),
+    exportTimeoutMillis: reader.timeoutMs('OTEL_BSP_EXPORT_TIMEOUT'),
+  });
+}
+
+function spanLimits(reader: OtelReader): OtelVariables['spanLimits'] {
+  const length = reader.integer('OTEL_ATTRIBUTE_VALUE_LENGTH_LIMIT');
+  const count = reader.integer('OTEL_ATTRIBUTE_COUNT_LIMIT');
+  return withoutUnset({
+    attributeValueLengthLimit: reader.integer('OTEL_SPAN_ATTRIBUTE_VALUE_LENGTH_LIMIT') ?? length,
+    attributeCountLimit: reader.integer('OTEL_SPAN_ATTRIBUTE_COUNT_LIMIT') ?? count,
+    attributePerEventCountLimit: reader.integer('OTEL_EVENT_ATTRIBUTE_COUNT_LIMIT') ?? count,
+    attributePerLinkCountLimit: reader.integer('OTEL_LINK_ATTRIBUTE_COUNT_LIMIT') ?? count,
+    eventCountLimit: reader.integer('OTEL_SPAN_EVENT_COUNT_LIMIT'),
+    linkCountLimit: reader.integer('OTEL_SPAN_LINK_COUNT_LIMIT'),
+  });
+}
+
+function withoutUnset(options: Readonly<Record<string, number | undefined>>): Record<string, number> {
+  return Object.fromEntries(
+    Object.entries(options).filter((entry): entry is [string, number] => entry[1] !== undefined),
+  );
 }

@@ -1,5 +1,4 @@
 import { noMeter, noTracer, silentLogger } from '@milena/platform';
-import { createRecordingLogger } from '@milena/platform/testing';
 import { context, trace, SpanKind, type Context, type Span, type SpanOptions } from '@opentelemetry/api';
 import { createTracing, type TracingOptions } from './tracing';
 
@@ -60,21 +59,5 @@ describe('createTracing', () => {
       parent: { traceparent: 'nonsense' },
     });
     expect(started[0]?.parent).toBeUndefined();
-  });
-
-  it('is off, with a warning, if the exporter cannot be created', () => {
-    const environment = { OTEL_EXPORTER_OTLP_ENDPOINT: 'not a url', OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc' };
-    // The exporters read the process's own environment.
-    const before = { ...process.env };
-    Object.assign(process.env, environment);
-    try {
-      const logger = createRecordingLogger();
-      expect(createTracing({ ...options(environment), logger }).tracer).toBe(noTracer);
-      expect(logger.lines).toEqual([
-        expect.objectContaining({ level: 'warn', message: 'failed to create the trace exporter; tracing is disabled' }),
-      ]);
-    } finally {
-      process.env = before;
-    }
   });
 });

@@ -52,14 +52,15 @@ export function createTracing(options: TracingOptions): Tracing {
       stop: async () => {},
     };
   for (const problem of variables.problems) logger.warn('configuration warning; continuing', { warning: problem });
+  const otlp = variables.exporter;
+  if (otlp === undefined) return OFF;
   try {
-    const { tracer, shutdown } = startSpanExport({ nodeName, nodeId, variables, logger });
-    logger.info('trace export enabled', { protocol: variables.protocol });
+    const { tracer, shutdown } = startSpanExport({ nodeName, nodeId, variables, otlp, logger });
     return { tracer: tracerOn({ api, tracer, admits }), stop: () => within(FLUSH_WITHIN_MS, shutdown()) };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'MODULE_NOT_FOUND') throw error;
-    // Exporters read their own variables and throw on some invalid values, which must not stop the service.
-    logger.warn('failed to create the trace exporter; tracing is disabled', { error });
+    // A mistake in the settings of tracing must not stop the service.
+    logger.warn('failed to create the trace exporter; tracing is disabled', { error: (error as Error).message });
     return OFF;
   }
 }

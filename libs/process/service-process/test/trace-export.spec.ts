@@ -97,6 +97,7 @@ describe('spans exported to a collector', () => {
       await runTracingProgram({
         OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: `http://127.0.0.1:${(server.address() as AddressInfo).port}/here`,
         OTEL_EXPORTER_OTLP_HEADERS: 'authorization=secret',
+        OTEL_SPAN_ATTRIBUTE_COUNT_LIMIT: '0',
         ...naming,
       });
       server.close();
@@ -107,7 +108,7 @@ describe('spans exported to a collector', () => {
         'content-type': 'application/x-protobuf',
       });
       expect(requests[0]?.body).toMatch(/mine[\s\S]*child/);
-      expect(requests[0]?.body).not.toContain('broker-3');
+      expect(requests[0]?.body).not.toMatch(/broker-3|error\.type/);
     },
   );
 
@@ -118,6 +119,45 @@ describe('spans exported to a collector', () => {
     await stop();
     expect(performance.now() - before).toBeLessThan(3_000);
     expect(lines.filter(({ message }) => message.startsWith('failed to export traces')).length).toBeLessThanOrEqual(1);
+  });
+
+  it('are reported with the URL, without its secrets, and the status if the collector rejects them', async () => {
+    const server = createGrpcServer({ ...BARE_SERVER, host: '127.0.0.1', port: 0 });
+    const { port } = await server.start();
+    const { tracer, stop, lines } = tracing({
+      OTEL_EXPORTER_OTLP_ENDPOINT: `http://ann:secret@127.0.0.1:${port}?key=secret`,
+      OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc',
+    });
+    tracer.startSpan('lost').end();
+    await stop();
+    await server.stop();
+    const warning = JSON.stringify(lines.find(({ message }) => message.startsWith('failed to export traces')));
+    expect(warning).toMatch(`"url":"http://127.0.0.1:${port}"`);
+    expect(warning).toMatch('UNIMPLEMENTED');
+  });
+
+  it.each([
+    [{ OTEL_EXPORTER_OTLP_ENDPOINT: '127.0.0.1:1' }, /OTEL_EXPORTER_OTLP_ENDPOINT must be/],
+    [{ OTEL_EXPORTER_OTLP_CERTIFICATE: join(ROOT, 'missing.pem') }, /OTEL_EXPORTER_OTLP_CERTIFICATE: .*missing.pem/],
+    [{ OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE: __filename }, /TRACES_CERTIFICATE: .*contains no PEM certificate/],
+    [{ OTEL_EXPORTER_OTLP_CLIENT_KEY: __filename }, /CLIENT_KEY and .*CLIENT_CERTIFICATE must be set together/],
+  ])('are not sent anywhere with %j', (environment, warning) => {
+    const { tracer, lines } = tracing({ OTEL_EXPORTER_OTLP_ENDPOINT: 'https://127.0.0.1:1', ...environment });
+    expect(tracer.isOn).toBe(false);
+    expect(JSON.stringify(lines)).toMatch(warning);
+  });
+
+  it.each([
+    ['parentbased_always_on', '00'],
+    ['always_on', '01'],
+  ])('have, with the sampler %s and a caller that does not sample, the flags %s', async (sampler, flags) => {
+    const { tracer, stop } = tracing({
+      OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:1',
+      OTEL_TRACES_SAMPLER: sampler,
+    });
+    const parent = { traceparent: '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-00' };
+    expect(tracer.startSpan('call', { parent }).context?.traceparent.slice(-2)).toBe(flags);
+    await stop();
   });
 
   it('are not created for traces that the sampler drops', async () => {
