@@ -1,4 +1,5 @@
 import { CommandFailure } from '@milena/cli-runtime';
+import { allowSlowConnections } from '@milena/platform-node/allow-slow-connections';
 import { CommanderError } from 'commander';
 import { ignoreClosedPipe } from './closed-pipe';
 import { escapeOutput } from './escape-output';
@@ -9,6 +10,7 @@ import { runCommand } from './run-command';
 async function main(): Promise<void> {
   // Formatted log directories contain SCRAM credentials: other users of the machine get no access to any new file.
   process.umask(process.umask(0o077) | 0o007);
+  allowSlowConnections();
   process.on('uncaughtException', exitOnUncaughtError);
   process.stdout.on('error', ignoreClosedPipe);
   // A pipe or a file gets the data as it is.

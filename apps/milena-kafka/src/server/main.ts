@@ -1,6 +1,7 @@
 import { randomUUID, timingSafeEqual } from 'node:crypto';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { parentPort, type MessagePort } from 'node:worker_threads';
+import { allowSlowConnections } from '@milena/platform-node/allow-slow-connections';
 import { HOST, type ServerAddress } from '../control/json-lines';
 import { serveCalls } from './serve-calls';
 
@@ -26,6 +27,7 @@ function listen(parent: MessagePort): void {
   });
 }
 
+allowSlowConnections();
 // `startKafka` runs the server in a worker thread, and `milena-kafka --control` in the main thread.
 if (parentPort === null) void serveCalls(process.stdin, process.stdout).then(() => process.exit());
 else listen(parentPort);

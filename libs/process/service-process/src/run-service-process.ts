@@ -3,6 +3,7 @@ import { loadConfig, serviceArguments, type NodeConfig } from '@milena/config';
 import { MILENA_VERSION, NO_NODE, SERVICES, type ProcessRole } from '@milena/model';
 import type { Logger } from '@milena/platform';
 import { brokerModuleProblems, sizeThreadPool } from '@milena/platform-node';
+import { allowSlowConnections } from '@milena/platform-node/allow-slow-connections';
 import {
   createLogger,
   createServiceTelemetry,
@@ -133,6 +134,7 @@ export function runServiceProcess(
   const service = SERVICES[role].app;
   // Every node's metadata log contains SCRAM credentials: other users of the machine get no access to any new file.
   process.umask(process.umask(0o077) | 0o007);
+  allowSlowConnections();
   const parsed = serviceArguments(argv.slice(2));
   if (!parsed.ok) return end(service, [parsed.problem], 2);
   const { file, overrides, pretty, version } = parsed.value;
