@@ -19,6 +19,7 @@ export interface DescribedMember {
   readonly clientHost: string;
   /** The member's metadata for the selected protocol; empty if none is selected. */
   readonly metadata: Buffer;
+  /** During a rebalance, the assignment of the previous generation. */
   readonly assignment: Buffer;
 }
 

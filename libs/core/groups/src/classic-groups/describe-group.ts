@@ -4,7 +4,8 @@ import type { ClassicGroup } from './classic-group';
 const NOTHING = Buffer.alloc(0);
 
 /**
- * Describes a classic group for DescribeGroups. Member metadata and assignments are included only in the Stable state.
+ * Describes a classic group for DescribeGroups. As in Kafka 4, the members' metadata is included only in the Stable
+ * state, and during a rebalance they have their old assignments.
  */
 export function describeGroup(group: ClassicGroup): GroupDescription {
   const { groupId, state, protocolType = '', protocolName = '' } = group;
@@ -23,7 +24,7 @@ export function describeGroup(group: ClassicGroup): GroupDescription {
         clientId: traits.clientId,
         clientHost: traits.clientHost,
         metadata: isStable ? member.metadataFor(protocolName) : NOTHING,
-        assignment: isStable ? assignment : NOTHING,
+        assignment,
       };
     }),
   };
