@@ -49,7 +49,8 @@ RUN KAFKA_LOG_DIRS=/tmp/first-start milena dev-container >/dev/null & \
     until grep -qsx ready "$MILENA_STATE_FILE"; do kill -0 $! || exit 1; sleep 0.1; done; \
     kill $! && wait $! && rm -r /tmp/first-start "$MILENA_STATE_FILE"
 EXPOSE 9092
-HEALTHCHECK --interval=1s --timeout=5s --start-period=120s CMD ["grep", "-qx", "ready", "/dev/shm/milena-state"]
+# No start period: during one, current versions of Docker probe only every 5 s, and Docker 23 rejects --start-interval.
+HEALTHCHECK --interval=1s --timeout=5s --retries=120 CMD ["grep", "-qx", "ready", "/dev/shm/milena-state"]
 ENTRYPOINT ["tini", "-s", "--"]
 CMD ["/etc/kafka/docker/run"]
 
