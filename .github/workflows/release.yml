@@ -139,27 +139,41 @@ jobs:
             done
           done
 
+  # Trusted publishing: npm and PyPI accept the identity token of this workflow, so there is no secret.
   publish-npm:
     needs: publish
+    if: vars.PUBLISH_NPM == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 10
+    environment: npm
+    permissions:
+      id-token: write
     steps:
+      # Trusted publishing needs npm 11.5.1, which Node has since 24.5.
       - uses: actions/setup-node@v4
         with:
           node-version: 24
-          registry-url: https://registry.npmjs.org
       - uses: actions/download-artifact@v4
         with:
           name: release
-      # The condition of a job cannot read a secret.
       - name: Publish milena-kafka
         run: |
-          if [ -z "$NODE_AUTH_TOKEN" ]; then
-            echo '::notice::milena-kafka is not published, because the secret NPM_TOKEN is not set'
-            exit 0
-          fi
           version=${GITHUB_REF_NAME#v}
           if [[ $version == *-* ]]; then tag=next; else tag=latest; fi
           npm publish "./milena-kafka-$version.tgz" --tag "$tag"
-        env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
+
+  publish-pypi:
+    needs: publish
+    if: vars.PUBLISH_PYPI == 'true'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    environment: pypi
+    permissions:
+      id-token: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+      # The action uploads every file in dist.
+      - run: mkdir dist && mv ./*.whl dist/
+      - uses: pypa/gh-action-pypi-publish@release/v1

@@ -6,6 +6,7 @@ import typescript from 'typescript';
 import { root } from '../runtime/bootstrap.mjs';
 import { writeLicenseFiles } from '../build/license-files.ts';
 import { buildSchemaWorker, needsSchemaWorker, SCHEMA_WORKER_FILE } from '../build/schema-worker.ts';
+import { repositoryField } from './repository-field.ts';
 
 const app = join(root, 'apps', 'milena-kafka');
 const [, , elsewhere] = process.argv;
@@ -71,7 +72,8 @@ for (const name of declared)
   write(`${name}.d.ts`, typescript.transpileDeclaration(read(app, 'src', `${name}.ts`), {}).outputText);
 cpSync(join(app, 'published'), directory, { recursive: true, filter: (path) => !path.endsWith('manifest.json') });
 const { version } = JSON.parse(read(root, 'package.json'));
-write('package.json', JSON.stringify({ version, ...JSON.parse(read(app, 'published', 'manifest.json')) }, null, 2));
+const manifest = JSON.parse(read(app, 'published', 'manifest.json'));
+write('package.json', JSON.stringify({ version, ...manifest, ...repositoryField(process.env) }, null, 2));
 const metafiles = [metafile];
 if (needsSchemaWorker(metafile)) {
   const worker = await buildSchemaWorker();
