@@ -3,7 +3,7 @@ import type { Note } from '../harness/case-context.ts';
 import { adminCallers } from '../harness/clients/admin-callers.ts';
 import { produceLines } from '../harness/clients/kcat.ts';
 import { expect } from '../harness/process.ts';
-import type { Span } from '../harness/tracing/jaeger.ts';
+import type { Span } from '../harness/tracing/jaeger-spans.ts';
 import { expectTrace, outline, withTracedCluster, type TracedCluster } from '../harness/tracing/traced-cluster.ts';
 
 export const title = 'Jaeger shows one trace across all nodes for an admin call, and one for a produce request';

@@ -1,6 +1,6 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { createTopic } from '../harness/cluster.ts';
-import type { Span } from '../harness/tracing/jaeger.ts';
+import type { Span } from '../harness/tracing/jaeger-spans.ts';
 import { expectTrace, outline, withTracedCluster, type TraceExpectations } from '../harness/tracing/traced-cluster.ts';
 
 export const title = 'Jaeger shows one trace each for the failure, start, ISR change and shutdown of a broker';

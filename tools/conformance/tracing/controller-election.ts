@@ -2,7 +2,7 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import { readPage } from '../harness/page-commands.ts';
 import { expect } from '../harness/process.ts';
-import type { Span } from '../harness/tracing/jaeger.ts';
+import type { Span } from '../harness/tracing/jaeger-spans.ts';
 import { hasRaftFetch } from '../harness/tracing/raft-fetch.ts';
 import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
 

@@ -2,7 +2,7 @@ import type { Note } from '../harness/case-context.ts';
 import { jaegerV1 } from '../harness/prerequisites.ts';
 import { capture, expect, until } from '../harness/process.ts';
 import { withDemo } from '../harness/tracing/jaeger-demo.ts';
-import type { JaegerTrace } from '../harness/tracing/jaeger.ts';
+import type { JaegerTrace } from '../harness/tracing/jaeger-spans.ts';
 import { firstScreen } from '../harness/tracing/screenshots.ts';
 
 export const title =

@@ -1,7 +1,8 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { createTopic } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
-import type { Span, Jaeger } from '../harness/tracing/jaeger.ts';
+import type { Jaeger } from '../harness/tracing/jaeger.ts';
+import type { Span } from '../harness/tracing/jaeger-spans.ts';
 import { hasRaftFetch } from '../harness/tracing/raft-fetch.ts';
 import { expectTrace, outline, withTracedCluster, type TracedCluster } from '../harness/tracing/traced-cluster.ts';
 

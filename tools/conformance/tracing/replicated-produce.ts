@@ -2,7 +2,7 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
 import { createTopic } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';
-import type { Span } from '../harness/tracing/jaeger.ts';
+import type { Span } from '../harness/tracing/jaeger-spans.ts';
 import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
 
 export const title =

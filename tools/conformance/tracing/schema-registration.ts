@@ -2,7 +2,8 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import { adminCalls, consoleUrl } from '../harness/console/admin-calls.ts';
 import { expect, until } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
-import { descendsFrom, type Span } from '../harness/tracing/jaeger.ts';
+import { descendsFrom } from '../harness/tracing/jaeger.ts';
+import type { Span } from '../harness/tracing/jaeger-spans.ts';
 import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
 
 export const title =

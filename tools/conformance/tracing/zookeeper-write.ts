@@ -3,7 +3,8 @@ import type { Note } from '../harness/case-context.ts';
 import { ZookeeperSession } from '../harness/clients/zookeeper/session.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import { expect, until } from '../harness/process.ts';
-import { descendsFrom, type Span } from '../harness/tracing/jaeger.ts';
+import { descendsFrom } from '../harness/tracing/jaeger.ts';
+import type { Span } from '../harness/tracing/jaeger-spans.ts';
 import { expectTrace, outline, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
 
 export const title = 'a ZooKeeper write is one trace: the request, the controller, the commit and the watches it fires';

@@ -1,6 +1,7 @@
 import type { Note, CaseContext } from '../harness/case-context.ts';
 import { runGrpcurl } from '../harness/clients/admin-callers.ts';
-import { descendsFrom, startJaeger, type Span } from '../harness/tracing/jaeger.ts';
+import { descendsFrom, startJaeger } from '../harness/tracing/jaeger.ts';
+import type { Span } from '../harness/tracing/jaeger-spans.ts';
 import { expectTrace, exportTo, outline } from '../harness/tracing/traced-cluster.ts';
 import { createTopic, type Cluster } from '../harness/cluster.ts';
 import { expect } from '../harness/process.ts';

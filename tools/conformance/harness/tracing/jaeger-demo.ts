@@ -6,6 +6,7 @@ import { root } from '../cluster.ts';
 import { capture, expect, until, withDetails } from '../process.ts';
 import { reservePort } from '../properties.ts';
 import { temporaryDirectory } from '../temporary-directory.ts';
+import { findJaegerApi } from './jaeger-api.ts';
 
 /** Whether a process, or with a negative id a process group, exists. */
 function exists(pid: number) {
@@ -19,9 +20,11 @@ function exists(pid: number) {
 /** Waits until the trace that the banner links to has each of `names` as a service or as an operation. */
 async function expectLinkedTrace(banner: string, name: string, names: string[]) {
   const link = capture(new RegExp(`^  ${name} +(http://\\S+/trace/\\w+)$`, 'm'), banner);
+  const [url = '', id = ''] = link.split('/trace/');
+  const api = await findJaegerApi(url);
   await until(`spans of ${names} at ${link}`, 20_000, async () => {
-    const trace = await (await fetch(link.replace('/trace/', '/api/traces/'))).text();
-    return names.every((each) => trace.includes(`Name":"${each}"`));
+    const found = (await api?.trace(id))?.flatMap(({ service, operation }) => [service, operation]);
+    return names.every((each) => found?.includes(each));
   });
 }
 

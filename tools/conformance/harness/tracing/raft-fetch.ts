@@ -1,5 +1,5 @@
 // Finds the Raft Fetch of one replica in a trace.
-import type { Span } from './jaeger.ts';
+import type { Span } from './jaeger-spans.ts';
 
 const FETCH = 'milena.raft.v1.RaftService/Fetch';
 

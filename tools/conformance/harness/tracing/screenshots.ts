@@ -2,7 +2,8 @@
 import type { Page, ViewportSize } from 'playwright-core';
 import { withBrowser } from '../browser.ts';
 import { expect, until } from '../process.ts';
-import type { Span, Jaeger } from './jaeger.ts';
+import type { Jaeger } from './jaeger.ts';
+import type { Span } from './jaeger-spans.ts';
 
 /** A small laptop screen. Jaeger gives a quarter of it to the names of the spans. */
 const WIDTH_PX = 1366;

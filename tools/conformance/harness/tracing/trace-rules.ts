@@ -1,5 +1,5 @@
 // The rules that make every trace readable as Jaeger opens it (decision 61).
-import type { Span } from './jaeger.ts';
+import type { Span } from './jaeger-spans.ts';
 
 type Row = Pick<Span, 'id' | 'parent' | 'service' | 'operation' | 'tags'>;
 

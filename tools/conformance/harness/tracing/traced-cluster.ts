@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import type { StartCluster } from '../case-context.ts';
 import { startCluster as startPlaintextCluster, type Cluster, type ClusterOptions } from '../cluster.ts';
 import { until, withDetails } from '../process.ts';
-import { startJaeger, type Span, type Jaeger } from './jaeger.ts';
+import { startJaeger, type Jaeger } from './jaeger.ts';
+import type { Span } from './jaeger-spans.ts';
 import { screenshotTrace } from './screenshots.ts';
 import { violatedRules } from './trace-rules.ts';
 
