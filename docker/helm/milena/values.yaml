@@ -41,6 +41,8 @@ podSecurityContext:
 podMonitor:
   # Whether to create a PodMonitor of the Prometheus Operator for each service.
   enabled: false
+  # The job of all services, with `milena` in its name; by default milena/NAMESPACE/RELEASE. Releases of one cluster share it.
+  job: ''
   labels: {}
 
 networkPolicy:

@@ -13,6 +13,11 @@ spec:
     matchLabels: {{- include "milena.selector" $context | nindent 6 }}
   podMetricsEndpoints:
     - port: monitor
+      {{- /* The operator would name the job after the PodMonitor, but dashboards and alerts take a job for a cluster. */}}
+      relabelings:
+        - action: replace
+          targetLabel: job
+          replacement: {{ $.Values.podMonitor.job | default (printf "milena/%s/%s" $.Release.Namespace $.Release.Name) | quote }}
       {{- if $.Values.security.enabled }}
       scheme: https
       tlsConfig:
