@@ -92,3 +92,10 @@ it.each([
     response.end(JSON.stringify(versions[url] ?? { id: 1, schema: 'text' }));
   expect((await lookUp(locator, registry, {}, (subject) => subject === 'orders')).ok).toBe(isFound);
 });
+
+it('names the target of a redirect, without its query', async () => {
+  const location = 'https://other.test/schemas/ids/1?token=secret';
+  expect(await lookUp({ id: 1 }, (_, response) => response.writeHead(301, { location }).end())).toMatchObject({
+    error: { code: 'NETWORK_EXCEPTION', message: expect.stringContaining('to https://other.test/schemas/ids/1;') },
+  });
+});

@@ -126,12 +126,17 @@ function describe(locator: SchemaLocator): string {
   return `${locator.version === 'latest' ? '' : `version ${locator.version} of `}subject '${locator.subject}'`;
 }
 
-function bodyOf({ status, body }: Response, registry: string, locator: SchemaLocator): Result<string> {
+function bodyOf({ status, location, body }: Response, registry: string, locator: SchemaLocator): Result<string> {
   const schema = describe(locator);
   if (status === 404) return failure('RESOURCE_NOT_FOUND', `${registry} does not have ${schema}`);
   if (status === 401) return failure('SASL_AUTHENTICATION_FAILED', `${registry} requires valid credentials`);
   if (status === 403) return failure('CLUSTER_AUTHORIZATION_FAILED', `${registry} denies access to ${schema}`);
   if (status === 400 || status === 422) return failure('INVALID_REQUEST', `${registry} rejects ${schema} as invalid`);
+  if (status >= 300 && status < 400 && location !== undefined) {
+    // Following it would send the credentials to an address that the operator has not named.
+    const target = location.replace(/[?#].*/, '').slice(0, 200);
+    return failure('NETWORK_EXCEPTION', `${registry} redirects to ${target}; configure the URL that it has moved to`);
+  }
   if (status !== 200) return failure('NETWORK_EXCEPTION', `${registry} responded with HTTP status ${status}`);
   if (body === undefined) return failure('INVALID_REQUEST', `${schema} exceeds ${LOOKUP_BYTES_MAX} bytes`);
   return success(body);
