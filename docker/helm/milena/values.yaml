@@ -26,6 +26,7 @@ security:
     issuerRef: { name: '', kind: Issuer, group: cert-manager.io }
 
 # Keys of server.properties for all services. A change restarts all services; prefer the `config` of one service.
+# Put a value in quotes if Helm would change it as a number, such as 007, 1.10 or 9223372036854775807.
 config: {}
 
 # On OpenShift, set runAsUser, runAsGroup and fsGroup to null.

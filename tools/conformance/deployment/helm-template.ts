@@ -77,6 +77,7 @@ const rejections: [values: object, error: RegExp][] = [
   [{ security: { enabled: null } }, /missing property 'enabled'/],
   [{ broker: { config: { num: { partitions: 3 } } } }, /broker\/config\/num/],
   [{ config: { 'super.users': 'User:a\nlisteners=' } }, /config\/super.users/],
+  [{ config: { 'log.flush.interval.messages': 2 ** 63 } }, /log.flush.interval.messages is too large.*in quotes/],
   [{ quorum: { bootstrapServers: ['1@host:9093'] } }, /quorum\/bootstrapServers/],
   [{ controller: { enabled: false } }, /quorum.bootstrapServers is required/],
   [{ broker: { firstId: 999 } }, /node ids of brokers and controllers overlap/],

@@ -98,6 +98,10 @@ changes, and a running node learns of new controllers from the metadata log.
 {{- range $key, $value := $overrides }}{{ $_ := set $config $key $value }}{{ end -}}
 {{- end -}}
 {{- range $key, $value := $config -}}
+{{- /* Helm reads every number of a values file as a float64, which is exact only below 2^53. */ -}}
+{{- if and (kindIs "float64" $value) (or (ge (float64 $value) 9007199254740992.0) (le (float64 $value) -9007199254740992.0)) -}}
+{{- fail (printf "the value of the config %s is too large for Helm to read exactly; put it in quotes" $key) -}}
+{{- end -}}
 {{- /* toJson, because a template prints a large number as 1e+06. */ -}}
 {{ $key }}={{ if kindIs "string" $value }}{{ replace "\\" "\\\\" $value }}{{ else }}{{ toJson $value }}{{ end }}
 {{ end -}}
