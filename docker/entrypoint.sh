@@ -16,12 +16,17 @@ if [ -z "$config" ] && [ -e $default_config ]; then
   config=$default_config uses_default_config=true
 fi
 
+# Prints the configuration file without the byte order mark and the carriage returns that an editor may have added.
+config_lines() {
+  LC_ALL=C sed "1s/^$(printf '\357\273\277')//" "${config:-/dev/null}" 2>/dev/null | LC_ALL=C tr '\r' '\n'
+}
+
 # A variable overrides the file, so the volume is the default only if the file names no log directory.
 case $MILENA_APP in
   admin-gateway | zookeeper-shim | schema-registry) ;;
   *)
     if [ -z "${KAFKA_LOG_DIRS:-}${KAFKA_LOG_DIR:-}${KAFKA_CFG_LOG_DIRS:-}${KAFKA_CFG_LOG_DIR:-}" ] &&
-      ! grep -Eqs '^[[:space:]]*log\.dirs?[[:space:]=:]' "${config:-/dev/null}"; then
+      ! config_lines | grep -Eq '^[[:space:]]*log\.dirs?[[:space:]=:]'; then
       export KAFKA_LOG_DIRS=/var/lib/milena
     fi
     ;;
@@ -57,7 +62,8 @@ if ! $is_cli; then
 fi
 
 # A node with storage.auto.format gets its cluster id from the quorum.
-if [ $# -eq 0 ] && [ -z "$cluster_id" ] && [ "${KAFKA_CFG_STORAGE_AUTO_FORMAT:-${KAFKA_STORAGE_AUTO_FORMAT:-false}}" = false ]; then
+auto_format=$(printf '%s' "${KAFKA_CFG_STORAGE_AUTO_FORMAT:-${KAFKA_STORAGE_AUTO_FORMAT:-false}}" | tr '[:upper:]' '[:lower:]')
+if [ $# -eq 0 ] && [ -z "$cluster_id" ] && [ "$auto_format" = false ]; then
   case "${KAFKA_CFG_PROCESS_ROLES:-${KAFKA_PROCESS_ROLES:-}}" in
     *broker* | *controller*)
       status=0

@@ -68,8 +68,14 @@ install_config() {
   done
 }
 
+# Prints the values of the keys that match $1. An editor may have added a byte order mark and carriage returns.
+config_values() {
+  LC_ALL=C tr '\r' '\n' <"$etc/server.properties" |
+    LC_ALL=C sed -n -E -e "1s/^$(printf '\357\273\277')//" -e "s/^[[:space:]]*($1)[[:space:]]*[=:][[:space:]]*//p"
+}
+
 log_directories() {
-  sed -n -E 's/^(log\.dirs|metadata\.log\.dir) *= *//p' "$etc/server.properties" | tr ',' ' '
+  config_values 'log\.dirs|metadata\.log\.dir' | tr ',' ' '
 }
 
 install_unit() {
@@ -117,7 +123,7 @@ If the whole cluster is lost, and $here is from a cluster with a new id, delete 
   [ -n "$joins" ] || return 0
   [ "$mode" = --replace-disk ] && verb=replace || verb=add
   echo "This controller is not a voter yet. When it runs, enter on the operator's machine:" \
-    "milena quorum $verb-controller $(sed -n 's/^node\.id *= *//p' "$etc/server.properties")" \
+    "milena quorum $verb-controller $(config_values 'node\.id')" \
     "--command-config cluster/operator/operator.properties"
 }
 
