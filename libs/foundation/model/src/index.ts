@@ -110,3 +110,4 @@ export {
   type RemoteLogState,
   type ReportedLocalStarts,
 } from './remote-log-state';
+export { configBoolean } from './config-boolean';

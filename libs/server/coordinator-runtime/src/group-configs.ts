@@ -28,7 +28,7 @@ export class GroupConfigs {
 
   /** Returns the value set on the group itself, if any. */
   own(groupId: string, key: string): string | undefined {
-    return this.image().configValue({ type: 'GROUP', name: groupId }, key);
+    return this.image().configValue({ type: 'GROUP', name: groupId }, key)?.trim();
   }
 
   #layered(): ServerConfig {

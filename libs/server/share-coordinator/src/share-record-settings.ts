@@ -1,4 +1,5 @@
 import type { GroupConfigs } from '@milena/coordinator-runtime';
+import { configBoolean } from '@milena/model';
 import type { Isolation } from '@milena/replica-manager';
 import type { SharePartitionLimits } from '@milena/share-partitions';
 
@@ -21,7 +22,7 @@ export function shareRecordSettings(configs: GroupConfigs, groupId: string): Sha
     locksMax: configs.number(groupId, 'share.partition.max.record.locks'),
     lockMs: configs.number(groupId, 'share.record.lock.duration.ms'),
     isolation: configs.own(groupId, 'share.isolation.level') === 'read_committed' ? 'committed' : 'uncommitted',
-    canRenew: configs.own(groupId, 'share.renew.acknowledge.enable') !== 'false',
+    canRenew: configBoolean(configs.own(groupId, 'share.renew.acknowledge.enable')) !== false,
     beginsAt: beginning(configs.own(groupId, 'share.auto.offset.reset') ?? 'latest'),
   };
 }

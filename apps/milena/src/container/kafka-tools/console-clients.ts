@@ -1,6 +1,7 @@
 import { CommandFailure } from '@milena/cli-runtime';
 import { withCluster } from '@milena/cli-runtime/kafka';
 import { metadata } from '@milena/kafka-protocol';
+import { configBoolean } from '@milena/model';
 import type { KafkaTool, ToolArguments, ToolContext } from './kafka-tool';
 import { connected, CONNECTION_OPTIONS, toolConnection } from './tool-connection';
 
@@ -45,7 +46,7 @@ function keySeparator(given: ToolArguments, switchName: string): string | undefi
   );
   const unknown = [...properties.keys()].find((name) => name !== switchName && name !== 'key.separator');
   if (unknown !== undefined) given.fail(`unsupported --property ${unknown}; there are ${switchName} and key.separator`);
-  return properties.get(switchName) === 'true' ? (properties.get('key.separator') ?? '\t') : undefined;
+  return configBoolean(properties.get(switchName)) === true ? (properties.get('key.separator') ?? '\t') : undefined;
 }
 
 /** Lets the broker create the topic, as Kafka's clients do. Returns the words that name the cluster and the topic. */

@@ -2,7 +2,7 @@ import { CommandFailure } from '@milena/cli-runtime';
 import { withZookeeper } from '@milena/cli-runtime/zookeeper';
 import { planUndo } from '@milena/kafka-metadata-log';
 import type { MetadataRecord } from '@milena/metadata';
-import { compareLogEnds } from '@milena/model';
+import { compareLogEnds, configBoolean } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import { UnreadableMetadataLog } from '@milena/raft-driver';
 import { openZnodes, securedZnodes } from '@milena/zookeeper-controller';
@@ -111,7 +111,7 @@ function withKafkaStore(
   if (plan.zookeeperConnect === undefined) return use(kraftStore(disk, options.plan, controllers));
   const [configFile] = options.config;
   const isSecured =
-    configFile !== undefined && readPropertiesFile(disk, configFile)?.get('zookeeper.set.acl')?.trim() === 'true';
+    configFile !== undefined && configBoolean(readPropertiesFile(disk, configFile)?.get('zookeeper.set.acl')) === true;
   return withZookeeper({ connect: plan.zookeeperConnect, configFile }, async (session) =>
     use(await zookeeperStore(session, plan.clusterId, isSecured ? securedZnodes : openZnodes)),
   );

@@ -1,6 +1,7 @@
 import { brokerName, topicName } from '@milena/admin-api';
 import type { Plain } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
+import { configBoolean } from '@milena/model';
 import type { BackupStatus } from '@milena/proto/broker/broker_backup';
 import { RESTORING_KEY, RETENTION_PAUSED_KEY } from '@milena/recovery-points';
 import { describeLoss } from '../backup/describe-loss';
@@ -98,7 +99,7 @@ function pausedTopics(image: MetadataImage): readonly Finding[] {
 
 function topicsWith(image: MetadataImage, flag: string): readonly string[] {
   return [...image.configuredResources()]
-    .filter((resource) => resource.type === 'TOPIC' && image.configValue(resource, flag) === 'true')
+    .filter((resource) => resource.type === 'TOPIC' && configBoolean(image.configValue(resource, flag)) === true)
     .map(({ name }) => name);
 }
 

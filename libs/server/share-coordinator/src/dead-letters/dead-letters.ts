@@ -9,7 +9,7 @@ import { createTopicsRpc, writeLettersRpc, type DeadLetterBatch } from '@milena/
 import { layeredServerConfig } from '@milena/config-schema';
 import type { GroupConfigs } from '@milena/coordinator-runtime';
 import { SHARE_VERSION_FEATURE, type MetadataImage } from '@milena/metadata';
-import { NO_EPOCH, NO_NODE, timestampMs, ZERO_OFFSET, type ErrorName } from '@milena/model';
+import { configBoolean, NO_EPOCH, NO_NODE, timestampMs, ZERO_OFFSET, type ErrorName } from '@milena/model';
 import { pause, RateLimitedWarning, sleep } from '@milena/platform';
 import { encodeBatch, type NewRecord } from '@milena/record-batch';
 import type { Partition } from '@milena/replica-manager';
@@ -71,7 +71,7 @@ export class DeadLetters {
       partition,
       closed,
       compressor: platform.compressor,
-      copies: () => configs.own(groupId, 'errors.deadletterqueue.copy.record.enable') === 'true',
+      copies: () => configBoolean(configs.own(groupId, 'errors.deadletterqueue.copy.record.enable')) === true,
       onUnreadable: (problem) => this.#unreadable.log(() => ({ ...facts, problem })),
       onStorageError: (problem) => {
         this.#unavailable.log(() => ({ ...facts, problem }));
@@ -116,7 +116,7 @@ export class DeadLetters {
       const error = await this.#create(topic);
       if (error !== undefined) return error;
     }
-    const takesLetters = image().configValue({ type: 'TOPIC', name: topic }, DLQ_ENABLE_CONFIG) === 'true';
+    const takesLetters = configBoolean(image().configValue({ type: 'TOPIC', name: topic }, DLQ_ENABLE_CONFIG)) === true;
     return takesLetters ? undefined : `${DLQ_ENABLE_CONFIG} is not true for the topic`;
   }
 

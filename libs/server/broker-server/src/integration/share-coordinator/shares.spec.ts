@@ -135,7 +135,7 @@ class DeadLetterFixture extends ShareFixture {
           ? { ...record, isr: [1, 2, 3], directories: this.partitionDirectories([1, 2, 3]) }
           : record,
       ),
-      ...resource('TOPIC', DLQ.name, { 'errors.deadletterqueue.group.enable': 'true' }),
+      ...resource('TOPIC', DLQ.name, { 'errors.deadletterqueue.group.enable': 'True' }),
       ...resource('GROUP', 'g', { 'errors.deadletterqueue.topic.name': DLQ.name, ...config }),
     ]);
     await this.time.advance(1_000);
