@@ -19,6 +19,7 @@ it.each([
   ['2026-12-28 14:03:59.120', new Date(2026, 11, 28, 14, 3, 59, 120)],
   ['2026-12-28 14:03:59.120 UTC', new Date(Date.UTC(2026, 11, 28, 14, 3, 59, 120))],
   ['2026-12-28 14:03:00.000 UTC-08:00', new Date(Date.UTC(2026, 11, 28, 22, 3))],
+  ['2026-12-28T14:03:00+05', new Date(Date.UTC(2026, 11, 28, 9, 3))],
   ['2026-12-28T14:03:00+02:00', new Date(Date.UTC(2026, 11, 28, 12, 3))],
 ])('reads the time %s', (text, date) => {
   expect(parsePoint(text)).toEqual({ case: 'time', value: timestampFromDate(date) });

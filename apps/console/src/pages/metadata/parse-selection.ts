@@ -18,6 +18,6 @@ export function parsePoint(text: string): Point | undefined {
   if (/^\d{1,18}$/.test(text)) return { case: 'offset', value: BigInt(text) };
   const iso = text.replace(/ UTC$/, 'Z').replace(/ UTC(?=[+-])/, '');
   const [, day, clock = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[ T](\d\d:\d\d\S*))?$/.exec(iso) ?? [];
-  const ms = day === undefined ? NaN : Date.parse(`${day}T${clock}`);
+  const ms = day === undefined ? NaN : Date.parse(`${day}T${clock.replace(/[+-]\d\d$/, '$&:00')}`);
   return Number.isNaN(ms) ? undefined : { case: 'time', value: timestampFromMs(ms) };
 }

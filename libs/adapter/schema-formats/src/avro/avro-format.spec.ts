@@ -151,6 +151,8 @@ describe('an Avro value', () => {
     [['null', { type: 'map', values: 'int' }], '{"map":1}', '0202066d61700200'],
     [record('R', { name: 'a', type: ['int', 'long'], default: 1 }), '{}', '0002'],
     [logical('long', 'timestamp-millis'), '"1970-01-01T01:00:00+01:00"', '00'],
+    [logical('long', 'timestamp-millis'), '"1970-01-01 05:00:00+05"', '00'],
+    [logical('long', 'timestamp-millis'), '"1970-01-01T05:30:00+0530"', '00'],
     [money, '1.5e1', '0405dc'],
   ])('of %j is also encoded from %s', (schema, json, hex) => {
     expect(encode(schema, json)).toBe(hex);

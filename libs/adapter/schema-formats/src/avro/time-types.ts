@@ -5,7 +5,7 @@ const NANOS_PER_MS = 1_000_000n;
 const NANOS_PER_SECOND = 1_000_000_000n;
 const NANOS_PER_DAY = 86_400n * NANOS_PER_SECOND;
 const NANOS_PER_UNIT = { millis: NANOS_PER_MS, micros: 1_000n, nanos: 1n };
-const TIMESTAMP = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[-+]\d\d:\d\d)$/;
+const TIMESTAMP = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(?:Z|([-+]\d\d)(?::?(\d\d))?)$/;
 
 /** A logical type that counts units since the epoch. Its text is a UTC timestamp without `prefix` and `suffix`. */
 export interface TimeType {
@@ -45,10 +45,12 @@ export function formatTime({ unitNanos, prefix, suffix }: TimeType, value: bigin
 
 /** Returns undefined if the text is invalid, or more precise than the type. */
 export function parseTime({ unitNanos, prefix, suffix }: TimeType, text: string): bigint | undefined {
-  const [, local, fraction = '', zone] = TIMESTAMP.exec(`${prefix}${text}${suffix}`) ?? [];
-  const ms = Date.parse(`${local}${zone}`);
+  const [, day, clock, fraction = '', zoneHours = '+00', zoneMinutes = '00'] =
+    TIMESTAMP.exec(`${prefix}${text}${suffix}`) ?? [];
+  const local = `${day}T${clock}`;
+  const ms = Date.parse(`${local}${zoneHours}:${zoneMinutes}`);
   // Date.parse accepts 30 February and 24:00.
-  if (Number.isNaN(ms) || !new Date(`${local}Z`).toISOString().startsWith(`${local}`)) return undefined;
+  if (Number.isNaN(ms) || !new Date(`${local}Z`).toISOString().startsWith(local)) return undefined;
   const nanos = BigInt(ms) * NANOS_PER_MS + BigInt(fraction.padEnd(9, '0'));
   return nanos % unitNanos === 0n ? nanos / unitNanos : undefined;
 }
