@@ -1,4 +1,5 @@
 import { CommandFailure } from '@milena/cli-runtime';
+import { InvalidText } from '@milena/model/text';
 import { allowSlowConnections } from '@milena/platform-node/allow-slow-connections';
 import { CommanderError } from 'commander';
 import { ignoreClosedPipe } from './closed-pipe';
@@ -24,6 +25,9 @@ async function main(): Promise<void> {
     } else if (error instanceof CommandFailure) {
       process.stderr.write(`milena: ${error.message}\n`);
       process.exitCode = error.exitCode;
+    } else if (error instanceof InvalidText) {
+      process.stderr.write(`milena: ${error.message}\n`);
+      process.exitCode = 2;
     } else {
       throw error;
     }

@@ -41,8 +41,9 @@ export interface TopicOptions {
   readonly messages?: readonly MessageInput[];
 }
 
-/** Topics to create: options by topic name, or a list of names. */
-export type Topics = Readonly<Record<string, TopicOptions | null>> | readonly string[];
+/** Topics to create: options by topic name, or a list of names and of options with a `name`. */
+export type Topics =
+  Readonly<Record<string, TopicOptions | null>> | readonly (string | (TopicOptions & { readonly name: string }))[];
 
 /** Options for starting a cluster. */
 export interface KafkaOptions {

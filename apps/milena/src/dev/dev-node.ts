@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 import { CommandFailure } from '@milena/cli-runtime';
 import { loadConfig, propertiesText, type NodeConfig } from '@milena/config';
-import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
+import { DEVELOPMENT_DEFAULTS, directoriesText } from '@milena/config-schema';
 import type { ProcessRole } from '@milena/model';
 import type { Seed } from '@milena/seed';
 import { SecurityDirectory } from '../commands/security/security-directory';
@@ -56,7 +56,12 @@ export function writeNodeConfigs(
       const { keys, listeners } = nodeListeners(role, stored, options, settings);
       const dir = devNodeDirectory(options.data, role, id);
       const configFile = `${dir}.properties`;
-      const own = { 'process.roles': role, 'node.id': `${id}`, 'log.dirs': dir, ...(role === 'broker' && brokerKeys) };
+      const own = {
+        'process.roles': role,
+        'node.id': `${id}`,
+        'log.dirs': directoriesText([dir]),
+        ...(role === 'broker' && brokerKeys),
+      };
       const security = secured?.serverKeys({ name: `${role}-${id}`, clients: 'PLAINTEXT' });
       writeFileSync(
         configFile,

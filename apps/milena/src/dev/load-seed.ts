@@ -1,4 +1,5 @@
 import { CommandFailure } from '@milena/cli-runtime';
+import { InvalidText } from '@milena/model/text';
 import { parseSeed, readSeedFile, type Seed } from '@milena/seed';
 import { printWarnings } from '../commands/print-warnings';
 
@@ -13,6 +14,7 @@ export async function loadSeed(path: string | undefined): Promise<Seed> {
     printWarnings(seed.packageOptions.map((name) => `${path}: the option ${name} applies only to milena-kafka`));
     return seed;
   } catch (cause) {
+    if (cause instanceof InvalidText) throw cause;
     throw new CommandFailure(2, `seed file ${path}: ${(cause as Error).message}`, { cause });
   }
 }

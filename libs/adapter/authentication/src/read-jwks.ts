@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { get as getHttp, type IncomingMessage } from 'node:http';
 import { get as getHttps, type RequestOptions } from 'node:https';
 import { isLoopbackHost } from '@milena/model';
+import { decodeText } from '@milena/model/text';
 
 /** As Java's HttpURLConnection, with which Kafka fetches the keys. */
 const REDIRECTS_MAX = 20;
@@ -14,7 +15,7 @@ const UNKNOWN_CA = /SELF_SIGNED_CERT|^UNABLE_TO_(VERIFY_LEAF_SIGNATURE|GET_ISSUE
 
 /** Returns the JWKS at a `file:`, `https:` or `http:` URL as text. Throws an error that states the cause. */
 export async function readJwks(url: URL, options: RequestOptions): Promise<string> {
-  const text = url.protocol === 'file:' ? await readFile(url, 'utf8') : await download(url, options);
+  const text = url.protocol === 'file:' ? decodeText(await readFile(url), url.pathname) : await download(url, options);
   if (!isJwks(text)) throw new Error('the document is not a JWKS, which is a JSON object with a "keys" array');
   return text;
 }

@@ -2,6 +2,7 @@ import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, sep } from 'node:path';
 import type { ConfigEntry, ConfigProblem, ConfigVariable } from '@milena/config-schema';
 import { failure, success, type Result } from '@milena/model';
+import { decodeText, InvalidText } from '@milena/model/text';
 import { compilePattern, patternProblem } from '@milena/patterns';
 import { readProperties } from './properties-file';
 
@@ -87,9 +88,9 @@ function pathProviderClass(read: (variable: ConfigVariable, readFile: ReadFile) 
     if (!paths.every((path) => isAbsolute(path))) return invalid('must be a list of absolute paths');
     const allowed = withFileErrors(() => success(paths.map((path) => realpathSync(path))));
     if (!allowed.ok) return allowed;
-    const readFile: ReadFile = (path) => withFileErrors(() => readAllowedFile(realpathSync(path), allowed.value));
+    const readFile: ReadFile = (path) => readAllowedFile(realpathSync(path), allowed.value);
     return success((variable: ConfigVariable) =>
-      variable.path === '' ? invalid('the provider needs a path') : read(variable, readFile),
+      variable.path === '' ? invalid('the provider needs a path') : withFileErrors(() => read(variable, readFile)),
     );
   };
   return { parameter: 'allowed.paths', create };
@@ -112,13 +113,14 @@ function readAllowedFile(realPath: string, allowed: readonly string[]): Result<s
   const stats = statSync(realPath);
   if (!stats.isFile()) return invalid('the path is not a regular file');
   if (stats.size > FILE_BYTES_MAX) return invalid(`the file is larger than ${FILE_BYTES_MAX} bytes`);
-  return success(readFileSync(realPath, 'utf8'));
+  return success(decodeText(readFileSync(realPath), realPath));
 }
 
 function withFileErrors<Value>(action: () => Result<Value>): Result<Value> {
   try {
     return action();
   } catch (error) {
+    if (error instanceof InvalidText) return invalid(error.message);
     const { code, path = 'the path' } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;
     return invalid(`failed to read ${path} (${code})`);

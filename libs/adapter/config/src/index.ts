@@ -15,7 +15,7 @@ export { metadataLogConfig } from './metadata-log-config';
 export { environmentEntries } from './environment-entries';
 export { isDeploymentKey, withoutForeignVariables } from './foreign-variables';
 export { isReachableHost, parseListeners, type ListenerItem } from './listeners';
-export { propertiesText, readProperties } from './properties-file';
+export { propertiesText, readProperties, readPropertiesFile } from './properties-file';
 export { resolveConfigVariables } from './resolve-config-variables';
 export { serviceArguments } from './service-arguments';
 export { zookeeperConfig, type ZookeeperConfig } from './zookeeper-config';

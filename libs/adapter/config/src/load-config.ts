@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { problemText, resolveServerConfig, type ConfigEntry, type ConfigProblem } from '@milena/config-schema';
+import { InvalidText } from '@milena/model/text';
 import { securityProblems } from './check-security';
 import { environmentEntries } from './environment-entries';
 import { withInterBrokerListenerName } from './inter-broker-listener';
@@ -7,7 +7,7 @@ import { ListenerOverrides } from './listener-overrides';
 import { protocolMap } from './listener-security';
 import { brokerCountProblem } from './machine-brokers';
 import { nodeConfig, unusedDirectoryWarnings, type NodeConfig } from './node-config';
-import { readProperties } from './properties-file';
+import { readPropertiesFile } from './properties-file';
 import { resolveConfigVariables } from './resolve-config-variables';
 
 /** The sources of a node's configuration, in increasing precedence: file, environment, overrides. */
@@ -33,9 +33,9 @@ const BUILT_IN_LISTENERS = ['CONTROLLER', 'INTERNAL', 'GRPC', 'HTTP', 'MONITOR',
 export function loadConfig(sources: ConfigSources): LoadedConfig {
   const entries: ConfigEntry[] = [];
   if (sources.file !== undefined) {
-    const content = fileContent(sources.file);
-    if (!content.ok) return { ok: false, problems: [content.message] };
-    entries.push(...readProperties(sources.file, content.value));
+    const inFile = fileEntries(sources.file);
+    if (!inFile.ok) return { ok: false, problems: [inFile.message] };
+    entries.push(...inFile.value);
   }
   entries.push(...environmentEntries(sources.environment));
   for (const override of sources.overrides ?? []) {
@@ -61,10 +61,11 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
   return { ok: true, config, warnings: [...resolved.warnings, ...unusedDirectoryWarnings(config)].map(problemText) };
 }
 
-function fileContent(path: string): { ok: true; value: string } | { ok: false; message: string } {
+function fileEntries(path: string): { ok: true; value: readonly ConfigEntry[] } | { ok: false; message: string } {
   try {
-    return { ok: true, value: readFileSync(path, 'utf8') };
+    return { ok: true, value: readPropertiesFile(path) };
   } catch (error) {
+    if (error instanceof InvalidText) return { ok: false, message: error.message };
     const code = (error as NodeJS.ErrnoException).code ?? String(error);
     return { ok: false, message: `${path}: cannot be read (${code === 'ENOENT' ? 'no such file' : code})` };
   }

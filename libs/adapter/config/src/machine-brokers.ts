@@ -1,5 +1,5 @@
 import { format, join, parse, resolve } from 'node:path';
-import { SERVER_KEYS, withoutDynamicConfigs, type ConfigProblem } from '@milena/config-schema';
+import { directoriesText, SERVER_KEYS, withoutDynamicConfigs, type ConfigProblem } from '@milena/config-schema';
 import { BROKERS_DIRECTORY, endpointText, type Endpoint } from '@milena/model';
 import { isReachableHost } from './listeners';
 import type { NodeConfig } from './node-config';
@@ -64,10 +64,10 @@ function derivedBroker(config: NodeConfig, index: number): MachineBroker {
     'node.id': `${nodeId}`,
     listeners: listeners('bind'),
     'advertised.listeners': listeners('advertised'),
-    'log.dirs': dataDirs.join(),
+    'log.dirs': directoriesText(dataDirs),
     ...(server.isGiven('metadata.log.dir') && { 'metadata.log.dir': metadataDir }),
     ...(cordoned.length > 0 && {
-      'cordoned.log.dirs': cordoned.map((dir) => (dir === '*' ? dir : inside(dir))).join(),
+      'cordoned.log.dirs': directoriesText(cordoned.map((dir) => (dir === '*' ? dir : inside(dir)))),
     }),
     ...(auditLog && { 'audit.log.file': auditLogOf(auditLog, nodeId) }),
   };

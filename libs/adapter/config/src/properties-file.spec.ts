@@ -11,3 +11,21 @@ describe('propertiesText', () => {
     expect(Object.fromEntries(back.map(({ key, text }) => [key, text]))).toEqual(texts);
   });
 });
+
+describe('readProperties', () => {
+  it.each([
+    ['ssl.truststore.location=C:\\users\\ann\\ca.p12', 3],
+    ['log.dirs=C:\\kafka\\temp', 3],
+    ['password=a\\\n  b\\u12', 4],
+  ])('rejects the backslash in %j with file and line, and without the value', (text, line) => {
+    expect(() => readProperties('f', `# C:\\users\na=\\\\u\\u00fc\n${text}`)).toThrow(
+      new RegExp(`^f:${line}: a backslash begins an escape sequence; [^:]*$`),
+    );
+  });
+
+  it.each([
+    ['C:\\\\users', 'C:\\users'],
+    ['C:/users', 'C:/users'],
+    ['gr\\u00fcn', 'grün'],
+  ])('reads %s', (escaped, text) => expect(readProperties('f', `a=${escaped}`)).toMatchObject([{ text }]));
+});

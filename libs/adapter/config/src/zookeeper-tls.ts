@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import type { ConfigProblem, ServerConfig } from '@milena/config-schema';
+import { decodeText, InvalidText } from '@milena/model/text';
 
 /** TLS settings for connections to ZooKeeper. The buffers hold PEM text. */
 export interface ZookeeperTls {
@@ -72,11 +73,13 @@ function storeContent(server: ServerConfig, store: StoreKey, problems: ConfigPro
   const type = server.string(`${store}.type`) ?? /\.(\w+)$/.exec(path)?.[1] ?? 'unknown';
   if (type.toUpperCase() !== 'PEM') return reject(`is a store of type ${type}; only PEM is supported`);
   try {
-    const content = readFileSync(path);
+    // OpenSSL does not end a line at a carriage return.
+    const content = Buffer.from(decodeText(readFileSync(path), path).replace(/\r\n?/g, '\n'));
     return store === 'zookeeper.ssl.keystore' || content.includes('CERTIFICATE-----')
       ? content
       : reject('contains no PEM certificate');
   } catch (error) {
+    if (error instanceof InvalidText) return reject(error.message);
     return reject(`${path} cannot be read (${(error as NodeJS.ErrnoException).code ?? String(error)})`);
   }
 }

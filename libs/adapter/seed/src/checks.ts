@@ -36,5 +36,8 @@ export function entriesOf(name: string, given: unknown): readonly (readonly [str
 
 /** Returns the properties of an optional object with their values as text, as config keys and variables need them. */
 export function textsOf(name: string, given: unknown): Readonly<Record<string, string>> {
-  return Object.fromEntries(entriesOf(name, given).map(([key, value]) => [key, String(value)]));
+  const entries = entriesOf(name, given);
+  const [nested] = entries.find(([, value]) => [value].flat().some((item) => typeof item === 'object' && item)) ?? [];
+  if (nested !== undefined) throw new Error(`${nested} in ${name} must be a single value; write a key with its dots`);
+  return Object.fromEntries(entries.map(([key, value]) => [key, String(value)]));
 }

@@ -1,4 +1,4 @@
-import { checkIntegerInRange, checkPropertyNames, textsOf } from './checks';
+import { checkIntegerInRange, checkPropertyNames, entriesOf, textsOf } from './checks';
 import { parseMessage, type SeedMessage } from './seed-message';
 
 /** A topic to create. The fields other than `messages` are those of a CreateTopics request; -1 is the broker's default. */
@@ -10,9 +10,9 @@ export interface SeedTopic {
   readonly messages: readonly SeedMessage[];
 }
 
-/** Parses a list of names, or `{ partitions, replicationFactor, config, messages }` by name. */
+/** Parses `{ partitions, replicationFactor, config, messages }` by name, or a list of names and of such objects with a `name`. */
 export function parseTopics(given: unknown = []): readonly SeedTopic[] {
-  if (Array.isArray(given)) return given.map((name) => parseTopic(String(name), {}));
+  if (Array.isArray(given)) return given.map(parseListedTopic);
   if (typeof given !== 'object')
     throw new Error('topics must be an array of names, or an object of options by topic name');
   return Object.entries(given ?? {}).map(([name, options]) => parseTopic(name, options ?? {}));
@@ -29,6 +29,13 @@ export function parseTopicList(text: string): readonly SeedTopic[] {
     const config = policy ? { 'cleanup.policy': policy } : {};
     return parseTopic(name, { partitions: numberOf(partitions), replicationFactor: numberOf(replicas), config });
   });
+}
+
+function parseListedTopic(given: unknown): SeedTopic {
+  if (typeof given === 'string' || typeof given === 'number') return parseTopic(String(given), {});
+  const { name, ...options } = Object.fromEntries(entriesOf('a topic in a list', given));
+  if (typeof name === 'string') return parseTopic(name, options);
+  throw new Error('a topic in a list must be a name, or an object such as { name: orders, partitions: 3 }');
 }
 
 function parseTopic(name: string, options: unknown): SeedTopic {

@@ -29,6 +29,8 @@ describe('parseSeed', () => {
   it.each([
     [{ topic: [] }, 'did you mean topics?'],
     [{ topics: 'orders' }, 'topics must be an array'],
+    [{ topics: [{ a: { partitions: 3 } }] }, 'a topic in a list must be a name, or an object such as'],
+    [{ config: { num: { partitions: 3 } } }, 'num in config must be a single value'],
     [{ topics: { a: { partitions: '3' } } }, 'partitions of a must be an integer'],
     [{ topics: { a: { config: ['x'] } } }, 'config of a must be an object'],
     [{ topics: { a: { messages: [{ id: 1 }] } } }, 'unknown property id in a message'],
@@ -63,12 +65,49 @@ describe('parseTopicList', () => {
 });
 
 describe('readSeedFile', () => {
-  it('rejects an integer that it would round', async () => {
-    const path = join(mkdtempSync(join(tmpdir(), 'milena-seed-')), 'seed.yaml');
-    writeFileSync(path, 'a: [9007199254740991, 1.5]');
-    expect(await readSeedFile(path)).toEqual({ a: [9007199254740991, 1.5] });
-    writeFileSync(path, 'a: { id: 9007199254740993 }');
-    await expect(readSeedFile(path)).rejects.toThrow('9007199254740993 is too large');
-    rmSync(join(path, '..'), { recursive: true });
+  const path = join(mkdtempSync(join(tmpdir(), 'milena-seed-')), 'seed.yaml');
+  afterAll(() => rmSync(join(path, '..'), { recursive: true }));
+
+  function read(text: string): Promise<unknown> {
+    writeFileSync(path, text);
+    return readSeedFile(path);
+  }
+
+  it.each<[string, string | undefined]>([
+    ...['007', '1.10', '12345678901234567.89', '9007199254740993', '1e3', '0x1F', '+49', '-0', '.inf', 'True'].map(
+      (text): [string, string] => [text, text],
+    ),
+    [
+      '{ price: 1.10, id: 9007199254740993, 2: [True, ~], 01: 007 }',
+      '{"price":1.10,"id":9007199254740993,"2":[true,null],"01":"007"}',
+    ],
+    ['null', undefined],
+  ])('writes %s as it was typed', async (typed, written) => {
+    const message = `{ key: ${typed}, value: ${typed}, headers: { a/b: ${typed} }, partition: 0 }`;
+    for (const topics of [`{ t: { messages: [${message}] } }`, `[{ name: t, messages: [${message}] }]`]) {
+      const { key, value, headers } = parseSeed(await read(`topics: ${topics}`)).topics[0]!.messages[0]!.record;
+      expect([key, value, headers?.[0]?.value].map((bytes) => bytes?.toString())).toEqual([written, written, written]);
+    }
   });
+
+  it('reads names, passwords, configs and schemas as they were typed', async () => {
+    const options = await read(`
+      brokers: 03
+      users: { 007: 1.10 }
+      config: { broker.rack: 01, log.retention.ms: 9223372036854775807, super.users: }
+      topics: [1.10, &base { name: 007, partitions: 3, messages: [1.0] }, { <<: *base, name: copy }]
+      schemaRegistry: { subjects: { s: [{ schema: { type: long, default: 9007199254740993 } }] } }`);
+    expect(options).toMatchObject({ users: { '007': '1.10' } });
+    const messages = [{ record: { value: Buffer.from('1.0') } }];
+    expect(parseSeed(options)).toMatchObject({
+      brokers: 3,
+      config: { 'broker.rack': '01', 'log.retention.ms': '9223372036854775807', 'super.users': '' },
+      topics: [{ name: '1.10' }, { name: '007', numPartitions: 3, messages }, { name: 'copy', numPartitions: 3 }],
+      schemas: [{ body: JSON.stringify({ schema: '{"type":"long","default":9007199254740993}' }) }],
+    });
+  });
+
+  it.each(['a: 1\na: 2', 'a: 1\nvalue: !urgent'])('names the line of the mistake in %j', (text) =>
+    expect(read(text)).rejects.toThrow('seed.yaml:2: '),
+  );
 });

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { checkIntegerInRange, checkPropertyNames, textsOf } from './checks';
 import { parseSchemas, type SeedSchema } from './seed-schemas';
 import { parseTopics, type SeedTopic } from './seed-topics';
@@ -54,18 +53,4 @@ export function parseSeed(options: unknown): Seed {
     packageOptions: PACKAGE_OPTIONS.filter((name) => options[name] !== undefined),
     securityOptions: SECURITY_OPTIONS.filter((name) => options[name] !== undefined && options[name] !== false),
   };
-}
-
-/** Returns the content of a YAML or JSON file, for `parseSeed`. Throws if the file is unreadable or malformed. */
-export async function readSeedFile(path: string): Promise<unknown> {
-  // Loaded on demand, because most clusters start without a file.
-  const { parse } = await import('yaml');
-  return (parse(readFileSync(path, 'utf8'), exactNumber, { intAsBigInt: true }) as unknown) ?? {};
-}
-
-/** A 64-bit id must not be rounded on its way into a record. */
-function exactNumber(_key: unknown, value: unknown): unknown {
-  if (typeof value !== 'bigint') return value;
-  if (Number.isSafeInteger(Number(value))) return Number(value);
-  throw new Error(`the integer ${value} is too large to be exact; put it, or the whole value, in quotes`);
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { decodeText } from '@milena/model/text';
 import type { Logger } from '@milena/platform';
 import { readCaFile } from '@milena/tls';
 import type * as OpenTelemetry from '@opentelemetry/api';
@@ -58,12 +59,12 @@ export function startSpanExport({ nodeName, nodeId, variables, otlp, logger }: S
 }
 
 /** The exporters would silently go on without a file that they cannot read, and trust the public CAs instead. */
-function checkTlsFiles(files: OtlpVariables['tlsFiles']): void {
+export function checkTlsFiles(files: OtlpVariables['tlsFiles']): void {
   if ((files.CLIENT_KEY === undefined) !== (files.CLIENT_CERTIFICATE === undefined))
     throw new Error('OTEL_EXPORTER_OTLP_CLIENT_KEY and OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE must be set together');
   for (const [kind, { name, path }] of Object.entries(files)) {
     try {
-      if (kind === 'CLIENT_KEY') readFileSync(path);
+      if (kind === 'CLIENT_KEY') decodeText(readFileSync(path), path);
       else readCaFile(path);
     } catch (cause) {
       throw new Error(`${name}: ${(cause as Error).message}`);

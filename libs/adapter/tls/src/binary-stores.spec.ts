@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { KeyStores } from './key-stores';
+import { pkcs12Keystore } from './pkcs12-content';
 
 const testdata = (name: string) => resolve(__dirname, '../testdata', name);
 const directory = mkdtempSync(join(tmpdir(), 'milena-stores-'));
@@ -75,8 +76,30 @@ describe('a PKCS#12 keystore', () => {
     (file) => expect(load('keystore', file)).toEqual(['CN=server', 'CN=server-ca']),
   );
 
+  it('may list the CA first, as keytool writes it', () => {
+    expect(load('keystore', 'rsa.p12')).toEqual(['CN=rsa', 'CN=ca']);
+  });
+
   it('is rejected without a key', () => {
     expect(() => load('keystore', 'openssl-no-key.p12')).toThrow(/no private key/);
+  });
+});
+
+describe('a PEM keystore', () => {
+  const { key, certificates } = pkcs12Keystore(readFileSync(testdata('ec.p12')), 'store-secret');
+  function loadPem(...blocks: (string | undefined)[]): string[] {
+    writeFileSync(join(directory, 'node.pem'), blocks.join(''));
+    return load('keystore', join(directory, 'node.pem'), { 'ssl.keystore.type': 'PEM' });
+  }
+
+  it('may list the CA first', () => {
+    expect(loadPem(...certificates.toReversed(), key)).toEqual(['CN=ec', 'CN=ca']);
+  });
+
+  it('is rejected without the certificate of its key, and the error does not blame the password', () => {
+    expect(() => loadPem(key, certificates[1])).toThrow(
+      /node.pem: no certificate of the keystore belongs to its private key$/,
+    );
   });
 });
 

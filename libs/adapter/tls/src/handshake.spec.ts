@@ -133,7 +133,8 @@ describe('KeyStores', () => {
     ['JKS', 'feedfeed', /corrupt/],
     ['JCEKS', 'cececece', /keytool/],
     ['PKCS12', '3082ffff', /failed to load/],
-    ['PEM', '00', /no certificate/],
+    ['PEM', '41', /no certificate/],
+    ['PEM', '3082ffff', /convert it to PEM/],
   ])('reports what is wrong with a %s file', (type, hex, reported) => {
     writeFileSync(path, Buffer.from(hex, 'hex'));
     expect(() => open(type)).toThrow(reported);

@@ -7,7 +7,7 @@ import { earliestExpiryMs } from './earliest-expiry';
 import { isJks, jksKeystore, jksTruststore } from './jks-content';
 import { peerCertificate } from './peer-certificate';
 import { pkcs12Keystore, pkcs12Truststore } from './pkcs12-content';
-import { hasCertificate, pemContent, type StoreContent } from './store-content';
+import { hasCertificate, pemContent, readPemFile, withOwnCertificateFirst, type StoreContent } from './store-content';
 
 /** Returns the value of one of Kafka's `ssl.*` config keys, for a listener or a client. */
 export type SslKeys = (key: Extract<keyof typeof SERVER_KEYS, `ssl.${string}`>) => string | undefined;
@@ -28,7 +28,9 @@ export interface StoreExpiry {
 const CHECK_INTERVAL_MS = 1_000;
 const STORES = ['ssl.keystore', 'ssl.truststore'] as const;
 
-function binaryContent(keys: SslKeys, store: (typeof STORES)[number], bytes: Buffer): StoreContent {
+function fileContent(keys: SslKeys, store: (typeof STORES)[number], path: string): StoreContent {
+  if (keys(`${store}.type`)?.toUpperCase() === 'PEM') return readPemFile(path);
+  const bytes = readFileSync(path);
   const password = keys(`${store}.password`);
   if (store === 'ssl.truststore') return (isJks(bytes) ? jksTruststore : pkcs12Truststore)(bytes, password);
   if (!isJks(bytes)) return pkcs12Keystore(bytes, password);
@@ -43,12 +45,9 @@ function readStore(
   const path = keys(`${store}.location`);
   if (!path && !inline.some(Boolean)) return undefined;
   try {
-    const bytes = path ? readFileSync(path) : Buffer.from(inline.join('\n'));
-    const isPem = !path || keys(`${store}.type`)?.toUpperCase() === 'PEM';
-    const content = isPem ? pemContent(bytes.toString()) : binaryContent(keys, store, bytes);
+    const content = path ? fileContent(keys, store, path) : pemContent(inline.join('\n'));
     if (!hasCertificate(content)) throw new Error('the store contains no certificate');
-    if (store === 'ssl.keystore' && content.key === undefined) throw new Error('the keystore contains no private key');
-    return content;
+    return store === 'ssl.keystore' ? withOwnCertificateFirst(content, keys('ssl.key.password') ?? '') : content;
   } catch (cause) {
     throw new Error(
       `failed to load ${store} ${path ?? 'from the inline PEM configuration'}: ${(cause as Error).message}`,
@@ -81,7 +80,7 @@ function load(keys: SslKeys): LoadedStores {
     return { options, context: createSecureContext(options) };
   } catch (cause) {
     throw new Error(
-      `failed to load ssl.keystore; check ssl.key.password and ssl.cipher.suites: ${(cause as Error).message}`,
+      `failed to load ssl.keystore; check ssl.cipher.suites and the size of the key: ${(cause as Error).message}`,
     );
   }
 }

@@ -19,7 +19,7 @@ export type { LogDirectory, LogDirectoryOptions } from './directory/log-director
 export type { CheckpointedOffset } from './checkpoints/offset-checkpoint';
 export type { MissingRecords } from './checkpoints/missing-records';
 export { openLogDirectory } from './directory/open-log-directory';
-export { readTextFile, replaceFile } from './checkpoints/small-file';
+export { readSmallFile, readTextFile, replaceFile } from './checkpoints/small-file';
 export { CLEAN_SHUTDOWN_FILE, writeCleanShutdown } from './checkpoints/clean-shutdown-file';
 export { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
 export { scanHeaders } from './segments/batch-scan';

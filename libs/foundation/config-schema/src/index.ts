@@ -11,7 +11,7 @@ export {
   topicKeyValidValues,
   validateTopicConfig,
 } from './topic-config';
-export { listItems, parseValue } from './parse-value';
+export { directoriesText, listItems, parseValue } from './parse-value';
 export { DISK_RESERVE_RESUME_FACTOR, diskReserveBytes } from './disk-reserve-bytes';
 export { jaasLoginModule, jaasSslOptions, jaasUsers, parseJaasFile } from './security/jaas-config';
 export { nearestKey } from './nearest-key';

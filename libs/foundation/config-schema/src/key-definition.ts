@@ -25,6 +25,10 @@ export interface KeyDefinition {
   readonly also?: number;
   /** The allowed values of an enum, or of each item of a list. */
   readonly values?: readonly string[];
+  /** Set if an enum is valid in any case, as with Kafka's CaseInsensitiveValidString. `values` are in lower case. */
+  readonly ignoresCase?: true;
+  /** Set for a list of directories, in which `\,` is a comma of a directory's name. */
+  readonly escapesCommas?: true;
   /**
    * The required format of a string, or of a list's items joined by commas, with its description for error messages.
    */

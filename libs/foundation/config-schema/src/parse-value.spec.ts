@@ -1,3 +1,4 @@
+import { SERVER_KEYS } from './config-tables';
 import type { KeyDefinition, ValueType } from './key-definition';
 import { parseValue } from './parse-value';
 
@@ -53,4 +54,12 @@ describe('parseValue', () => {
       message: 'must be an integer',
     });
   });
+});
+
+it('ignores the case of an enum only where Kafka does', () => {
+  expect(parseValue(SERVER_KEYS['group.consumer.migration.policy'], 'BIDIRECTIONAL')).toEqual({
+    ok: true,
+    value: 'bidirectional',
+  });
+  expect(parseValue(SERVER_KEYS['compression.type'], 'GZIP').ok).toBe(false);
 });

@@ -24,9 +24,7 @@ export function parseValue(definition: KeyDefinition, text: string): ParsedText 
     case 'double':
       return parseDouble(definition, trimmed);
     case 'enum':
-      return definition.values?.includes(trimmed) === true
-        ? { ok: true, value: trimmed }
-        : invalidValue(definition, trimmed);
+      return parseEnum(definition, trimmed);
     case 'list':
       return parseList(definition, trimmed);
     case 'string':
@@ -90,6 +88,11 @@ function parseBoolean(definition: KeyDefinition, text: string): ParsedText {
   return { ok: true, value: lower === 'true' };
 }
 
+function parseEnum(definition: KeyDefinition, text: string): ParsedText {
+  const value = definition.ignoresCase === true ? text.toLowerCase() : text;
+  return definition.values?.includes(value) === true ? { ok: true, value } : invalidValue(definition, text);
+}
+
 function parseInteger(definition: KeyDefinition, text: string, bits: number): ParsedText {
   if (!/^[+-]?\d{1,30}$/.test(text)) return invalidValue(definition, text);
   const exact = exactInteger(text);
@@ -105,7 +108,11 @@ function parseDouble(definition: KeyDefinition, text: string): ParsedText {
 }
 
 function parseList(definition: KeyDefinition, text: string): ParsedText {
-  const items = text === '' ? [] : text.split(',').map((item) => item.trim());
+  const parts =
+    definition.escapesCommas === true
+      ? text.split(/(?<!\\),/).map((item) => item.replaceAll('\\,', ','))
+      : text.split(',');
+  const items = text === '' ? [] : parts.map((item) => item.trim());
   const { values, form } = definition;
   const valid =
     values !== undefined
@@ -128,6 +135,11 @@ function hasForm({ form }: KeyDefinition, text: string): boolean {
 
 function withinRange({ min, max, also }: KeyDefinition, value: number): boolean {
   return value === also || ((min === undefined || value >= min) && (max === undefined || value <= max));
+}
+
+/** Returns the value of `log.dirs` for the given directories, whose names may contain commas. */
+export function directoriesText(directories: readonly string[]): string {
+  return directories.map((directory) => directory.replaceAll(',', '\\,')).join();
 }
 
 /** Splits the text of a list-valued config at its commas. Items are trimmed, and empty ones are dropped. */

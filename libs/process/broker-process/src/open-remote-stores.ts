@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { BrokerServerOptions } from '@milena/broker-server';
 import type { NodeConfig } from '@milena/config';
+import { decodeText } from '@milena/model/text';
 import { openObjectStore } from '@milena/object-store';
 import type { Cipher, ObjectStore } from '@milena/platform';
 import { createSecretCipher } from '@milena/platform-node';
@@ -24,7 +25,8 @@ function readCa(server: NodeConfig['server']): string | undefined {
   const path = server.string('remote.log.storage.s3.ca.location');
   if (path === undefined) return undefined;
   try {
-    const pem = readFileSync(path, 'utf8');
+    // OpenSSL does not end a line at a carriage return.
+    const pem = decodeText(readFileSync(path), path).replace(/\r\n?/g, '\n');
     // Node ignores a CA that is no certificate, and every request would then fail with a misleading error.
     new X509Certificate(pem);
     return pem;

@@ -2,11 +2,16 @@ import { isUtf8 } from 'node:buffer';
 import { CommandFailure } from '@milena/cli-runtime';
 import type { RegistryFlags } from '@milena/cli-runtime/kafka';
 import { failure, success, type Result } from '@milena/model';
+import { decodeText, InvalidText } from '@milena/model/text';
 import type { SchemaEngine } from '@milena/platform';
 import { encodeData, type DataEncoding, type RecordPart } from '@milena/record-serde';
 import { createSchemaEngine } from '@milena/schema-formats';
+import { printWarnings } from '../print-warnings';
 import { readSchemaFile } from './read-schema-file';
 import { schemaSourceOf } from './schema-source';
+
+const SPACE = 0x20;
+const TAB = 0x09;
 
 /** The options of `produce` that turn a line into a key and a value. */
 export type EncoderOptions = RegistryFlags & {
@@ -31,10 +36,15 @@ export async function createLineEncoder(topic: string, options: EncoderOptions):
   if (keyEncoding !== undefined && options.keySeparator === undefined)
     throw new CommandFailure(2, 'to encode keys, pass --key-separator too');
   const valueEncoding = await encodingOf(engine, topic, options, 'value');
-  let lineNumber = 0;
+  const isEncoded = keyEncoding !== undefined || valueEncoding !== undefined;
+  let lineCount = 0;
+  let hasWarned = false;
   return async (lines) => {
-    const parts = lines.map((line) => keyAndValue(line, options.keySeparator));
-    if (keyEncoding === undefined && valueEncoding === undefined) return { records: parts };
+    const parts = lines
+      .map((line) => ({ line, lineNumber: (lineCount += 1) }))
+      // A blank line is no JSON value and no integer, so skipping it loses nothing.
+      .filter(({ line }) => !isEncoded || !line.every((byte) => byte === SPACE || byte === TAB))
+      .map(({ line, lineNumber }) => ({ lineNumber, line, ...keyAndValue(line, options.keySeparator) }));
     const keys = await encodeAll(
       engine,
       keyEncoding,
@@ -46,11 +56,20 @@ export async function createLineEncoder(topic: string, options: EncoderOptions):
       parts.map(({ value }) => value),
     );
     const records: KeyAndValue[] = [];
-    for (const [index, value] of values.entries()) {
-      lineNumber += 1;
-      const key = parts[index]?.key === undefined ? undefined : keys.shift();
-      if (key?.ok === false) return { records, failure: lineFailure(lineNumber, `key: ${key.error.message}`) };
-      if (!value.ok) return { records, failure: lineFailure(lineNumber, `value: ${value.error.message}`) };
+    for (const [index, { lineNumber, line, ...part }] of parts.entries()) {
+      const failed = (problem: string) => ({ records, failure: lineFailure(lineNumber, problem) });
+      if (options.keySeparator !== undefined && part.key === undefined)
+        return failed(`no key separator ${JSON.stringify(options.keySeparator)} found`);
+      const key = keys[index];
+      const value = values[index] ?? success(part.value);
+      if (key?.ok === false) return failed(`key: ${key.error.message}`);
+      if (!value.ok) return failed(`value: ${value.error.message}`);
+      if (!hasWarned && !isUtf8(line)) {
+        hasWarned = true;
+        printWarnings([
+          `line ${lineNumber} is not UTF-8 and is produced as bytes; if it is text, save the file as UTF-8`,
+        ]);
+      }
       records.push({ ...(key && { key: key.value }), value: value.value });
     }
     return { records };
@@ -84,14 +103,26 @@ async function encodingOf(
 async function encodeAll(
   engine: SchemaEngine,
   encoding: DataEncoding | undefined,
-  texts: readonly Buffer[],
+  parts: readonly Buffer[],
 ): Promise<Result<Buffer>[]> {
-  if (encoding === undefined || texts.length === 0) return texts.map(success);
-  const encoded = await encodeData(engine, encoding, texts.map(String));
-  if (!encoded.ok) return texts.map(() => encoded);
-  return encoded.value.map((each, index) =>
-    isUtf8(texts[index] ?? Buffer.alloc(0)) ? each : failure('INVALID_RECORD', 'the text is not UTF-8'),
+  if (encoding === undefined || parts.length === 0) return parts.map(success);
+  const texts = parts.map(textOf);
+  const encoded = await encodeData(
+    engine,
+    encoding,
+    texts.map((text) => (text.ok ? text.value : '')),
   );
+  if (!encoded.ok) return parts.map(() => encoded);
+  return encoded.value.map((each, index) => (texts[index]?.ok === false ? texts[index] : each));
+}
+
+function textOf(bytes: Buffer): Result<string> {
+  try {
+    return success(decodeText(bytes, 'standard input'));
+  } catch (error) {
+    if (!(error instanceof InvalidText)) throw error;
+    return failure('INVALID_RECORD', error.problem);
+  }
 }
 
 function lineFailure(lineNumber: number, problem: string): CommandFailure {

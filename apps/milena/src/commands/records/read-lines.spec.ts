@@ -15,6 +15,19 @@ describe('readLines', () => {
     expect(await lines([])).toEqual([]);
   });
 
+  it.each([
+    [['a\r\nb\r\n'], ['a', 'b']],
+    [
+      ['a\r', '\nb\r', '', '\n', '\n'],
+      ['a', 'b', ''],
+    ],
+    [['a\rb\r\r\nc'], ['a', 'b', '', 'c']],
+    [['\ufeffa\n\ufeffb'], ['a', '\ufeffb']],
+    [['\ufeff'], []],
+  ])("splits %j as Kafka's console producer does, without a leading byte order mark", async (chunks, expected) => {
+    expect((await lines(chunks)).flat()).toEqual(expected);
+  });
+
   it('rejects a line that exceeds the limit', async () => {
     await expect(lines(['abc', 'def'], 5)).rejects.toThrow('longer than 5 bytes');
   });

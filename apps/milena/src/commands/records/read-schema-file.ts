@@ -2,6 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { CommandFailure } from '@milena/cli-runtime';
 import type { ResolvedSchema } from '@milena/model';
+import { decodeText } from '@milena/model/text';
 import type { SchemaEngine } from '@milena/platform';
 import { resolveSchemaFile, type SchemaFile } from '@milena/record-serde';
 
@@ -32,7 +33,7 @@ function isFile(path: string): boolean {
 
 function read(path: string): SchemaFile {
   try {
-    return { path, text: readFileSync(path, 'utf8') };
+    return { path, text: decodeText(readFileSync(path), path) };
   } catch (error) {
     throw new CommandFailure(2, `failed to read the schema file: ${(error as Error).message}`);
   }

@@ -2,7 +2,8 @@ import { idIn, keyValues, printable, type GatewayOptions } from '@milena/cli-run
 import { printMessage, printMessages } from '@milena/cli-runtime/gateway';
 import { SchemaService, SubjectVersionSchema, type RegisterSchemaResponse } from '@milena/proto/admin/schema';
 import { printWarnings } from '../print-warnings';
-import { mentions, readSchema, readText, type Reference, type SchemaFileOptions } from './schema-file';
+import { readText } from '../read-text';
+import { mentions, readSchema, type Reference, type SchemaFileOptions } from './schema-file';
 import { VERSION_COLUMNS } from './schema-output';
 import { withRegistry } from './with-registry';
 

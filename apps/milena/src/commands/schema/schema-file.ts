@@ -1,9 +1,8 @@
-import { readFile } from 'node:fs/promises';
 import { extname } from 'node:path';
-import { text as readStream } from 'node:stream/consumers';
 import { CommandFailure, idIn, keyValues, type GatewayOptions } from '@milena/cli-runtime';
 import type { SchemaType as TypeName } from '@milena/model';
 import { SchemaType } from '@milena/proto/admin/schema';
+import { readText } from '../read-text';
 
 /** The options of a command that reads a schema from a file. */
 export interface SchemaFileOptions extends GatewayOptions {
@@ -30,13 +29,6 @@ export async function readSchema(file: string, options: SchemaFileOptions) {
   const type = options.type ?? TYPE_BY_EXTENSION.get(extname(file));
   if (type === undefined) throw new CommandFailure(2, `cannot derive the schema's format from '${file}'; pass --type`);
   return { type: SchemaType[type], text: await readText(file), references: parseReferences(options.reference) };
-}
-
-/** Reads a file, or standard input for `-`. */
-export function readText(file: string): Promise<string> {
-  return (file === '-' ? readStream(process.stdin) : readFile(file, 'utf8')).catch((error: NodeJS.ErrnoException) => {
-    throw new CommandFailure(2, `cannot read ${file}: ${error.code ?? error.message}`);
-  });
 }
 
 function parseReferences(texts: readonly string[]): Reference[] {

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { CommandFailure } from '@milena/cli-runtime';
+import { directoriesText } from '@milena/config-schema';
 import { endpointText, PROCESS_ROLES, randomUuid, SERVICES, shellWord, STATELESS_ROLES } from '@milena/model';
 import { formatStorage } from '@milena/raft-driver';
 import { SERVICE_ROLES } from '@milena/security';
@@ -66,7 +67,7 @@ export async function initCommand(
   dir.write('server.properties', {
     'process.roles': ROLES.join(),
     'node.id': '1',
-    'log.dirs': data,
+    'log.dirs': directoriesText([data]),
     listeners: listeners(ports),
     'advertised.listeners': listeners(ports, host),
     'controller.listener.names': 'CONTROLLER',

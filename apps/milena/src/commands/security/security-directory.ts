@@ -4,6 +4,7 @@ import { CommandFailure } from '@milena/cli-runtime';
 import { clientSecurity } from '@milena/cli-runtime/kafka';
 import { propertiesText, STANDARD_AUTHORIZER } from '@milena/config';
 import { SCRAM_MECHANISMS } from '@milena/metadata';
+import { decodeText } from '@milena/model/text';
 import { DEFAULT_SCRAM_MECHANISM, roleUri, type ServiceRole } from '@milena/security';
 import { issueCertificate, createCertificateAuthority } from '@milena/tls';
 import { addScramRecord, newPassword, salted } from './credentials';
@@ -96,11 +97,16 @@ export class SecurityDirectory {
     this.write(`${name}.pem`, await this.keystore(name, subject));
   }
 
+  /** Returns the text of a file. Throws InvalidText, or the error of the file system. */
+  read(name: string): string {
+    return decodeText(readFileSync(this.path(name)), this.path(name));
+  }
+
   /** Issues a certificate with the common name `name`. Resolves to its private key and the certificate, in PEM. */
   async keystore(name: string, { roles, hosts = [], days = 365 }: CertificateSubject): Promise<string> {
     const authority = {
-      key: readFileSync(this.path('ca.key'), 'utf8'),
-      certificate: readFileSync(this.path('ca.crt'), 'utf8'),
+      key: this.read('ca.key'),
+      certificate: this.read('ca.crt'),
     };
     const { key, certificate } = await issueCertificate(authority, { name, days, hosts, uris: roles.map(roleUri) });
     return `${key}${certificate}`;
@@ -109,7 +115,7 @@ export class SecurityDirectory {
   /** Returns the config that only brokers get: the key of mirror links, which the first call writes to `mirror.key`. */
   brokerKeys(): Record<string, string> {
     if (!existsSync(this.path('mirror.key'))) this.write('mirror.key', `${newPassword()}\n`);
-    return { 'mirror.link.encryption.key': readFileSync(this.path('mirror.key'), 'utf8').trim() };
+    return { 'mirror.link.encryption.key': this.read('mirror.key').trim() };
   }
 
   /** Returns the bootstrap metadata records that create the admin user in a new cluster. */

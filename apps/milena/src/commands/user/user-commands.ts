@@ -1,9 +1,9 @@
-import { text } from 'node:stream/consumers';
 import { CommandFailure, printRows } from '@milena/cli-runtime';
 import { throwOnError, withCluster, type ClusterClient, type ClusterOptions } from '@milena/cli-runtime/kafka';
 import { alterUserScramCredentials, describeUserScramCredentials, type RequestInputOf } from '@milena/kafka-protocol';
 import { SCRAM_MECHANISMS, scramMechanismOnWire, type ScramMechanism } from '@milena/metadata';
 import { passwordChange, userNameProblem } from '@milena/security';
+import { readPassword } from '../read-text';
 import { newPassword, salted } from '../security/credentials';
 
 /** Sends one credential change. A request may name a user only once, so each mechanism needs its own request. */
@@ -40,7 +40,7 @@ export async function setUser(
   options: ClusterOptions & { readonly passwordStdin?: true; readonly mechanism?: string },
 ): Promise<void> {
   const named = options.mechanism === undefined ? [] : parseMechanisms(options.mechanism);
-  const password = options.passwordStdin ? (await text(process.stdin)).replace(/\r?\n$/, '') : newPassword();
+  const password = options.passwordStdin ? await readPassword('-') : newPassword();
   if (password === '') throw new CommandFailure(2, 'there is no password on standard input');
   const { toWire, fromWire } = scramMechanismOnWire;
   await withCluster(options, async (cluster) => {

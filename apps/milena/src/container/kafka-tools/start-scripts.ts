@@ -1,9 +1,10 @@
 // The tools that Testcontainers and custom commands run before they start a broker in Confluent's image.
-import { readFileSync } from 'node:fs';
 import { CommandFailure } from '@milena/cli-runtime';
 import { readProperties } from '@milena/config';
+import { directoriesText } from '@milena/config-schema';
 import { runConfiguredService } from '@milena/service-process';
 import { loadNodeConfig } from '../../commands/load-node-config';
+import { readText } from '../../commands/read-text';
 import { createNodeService } from '../../commands/server/node-service';
 import { formatContainer, prepareContainer } from '../prepare-container';
 import type { KafkaTool } from './kafka-tool';
@@ -32,7 +33,7 @@ export const kafkaStorage: KafkaTool = {
 /** `zookeeper-server-start FILE`: runs a ZooKeeper shim, with a controller of its own, at the file's `clientPort`. */
 export async function startZookeeper(words: readonly string[]): Promise<void> {
   const [file = '', ...more] = words;
-  const keys = new Map(readProperties(file, fileText(file)).map(({ key, text }) => [key, text.trim()]));
+  const keys = new Map(readProperties(file, await readText(file)).map(({ key, text }) => [key, text.trim()]));
   const port = Number(keys.get('clientPort'));
   const dataDir = keys.get('dataDir');
   if (more.length > 0 || !Number.isInteger(port) || dataDir === undefined)
@@ -40,7 +41,7 @@ export async function startZookeeper(words: readonly string[]): Promise<void> {
   const { config, warnings } = loadNodeConfig(undefined, {}, [
     'process.roles=controller,zookeeper',
     'node.id=1',
-    `log.dirs=${dataDir}`,
+    `log.dirs=${directoriesText([dataDir])}`,
     'controller.listener.names=CONTROLLER',
     `listeners=CONTROLLER://localhost:${port + 1}`,
     `controller.quorum.voters=1@localhost:${port + 1}`,
@@ -58,12 +59,4 @@ export async function startZookeeper(words: readonly string[]): Promise<void> {
     environment: { MILENA_LOG_LEVEL: 'warn' },
   };
   runConfiguredService({ ...configured, create: createNodeService, identify: undefined }, undefined);
-}
-
-function fileText(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (cause) {
-    throw new CommandFailure(2, `zookeeper-server-start: cannot read the properties file '${path}'`, { cause });
-  }
 }

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { CommandFailure } from '@milena/cli-runtime';
-import { readTextFile, replaceFile } from '@milena/log-store';
+import { readSmallFile, replaceFile } from '@milena/log-store';
 import { decodeMetadataRecord, type MetadataRecord } from '@milena/metadata';
 import { offset, type OffsetAndEpoch } from '@milena/model';
+import { decodeText } from '@milena/model/text';
 import type { Disk } from '@milena/platform';
 import type { VoterEntry } from '@milena/record-batch';
 import { reportText, type Finding } from '../finding';
@@ -87,11 +88,12 @@ export async function writePlan(disk: Disk, dir: string, plan: AdoptionPlan): Pr
 /** Reads the plan of a plan directory. Throws a CommandFailure if it is missing, corrupt or of another version. */
 export function readPlan(disk: Disk, dir: string): AdoptionPlan {
   const path = `${dir}/${PLAN_FILE}`;
-  const text = readTextFile(disk, path);
-  if (text === undefined) {
+  const bytes = readSmallFile(disk, path);
+  if (bytes === undefined) {
     const hint = 'name the directory of the existing plan, or make the first plan with --config';
     throw new CommandFailure(3, `${path} does not exist; ${hint}`);
   }
+  const text = decodeText(bytes, path);
   try {
     const { version, ...plan } = JSON.parse(text) as AdoptionPlan & { readonly version: unknown };
     if (version === PLAN_VERSION && plan.id === planId(plan)) return plan;

@@ -1,7 +1,8 @@
 import { isAbsolute, resolve } from 'node:path';
 import { CommandFailure } from '@milena/cli-runtime';
 import { readProperties } from '@milena/config';
-import { readTextFile } from '@milena/log-store';
+import { readSmallFile } from '@milena/log-store';
+import { decodeText } from '@milena/model/text';
 import type { Disk } from '@milena/platform';
 import type { PlannedNode } from './adoption-plan';
 
@@ -14,11 +15,11 @@ export interface KafkaNode extends PlannedNode {
   readonly zookeeperConnect: string | undefined;
 }
 
-/** Reads a Java properties file; undefined if it does not exist. */
+/** Reads a Java properties file; undefined if it does not exist. Throws InvalidText. */
 export function readPropertiesFile(disk: Disk, path: string): ReadonlyMap<string, string> | undefined {
-  const content = readTextFile(disk, path);
+  const content = readSmallFile(disk, path);
   if (content === undefined) return undefined;
-  return new Map(readProperties(path, content).map(({ key, text }) => [key, text.trim()]));
+  return new Map(readProperties(path, decodeText(content, path)).map(({ key, text }) => [key, text.trim()]));
 }
 
 /** Splits a comma-separated config value. */

@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
 import type { ConnectionOptions } from 'node:tls';
-import { readProperties, resolveConfigVariables } from '@milena/config';
+import { readPropertiesFile, resolveConfigVariables } from '@milena/config';
 import {
   jaasLoginModule,
   parseValue,
@@ -83,7 +82,7 @@ function reading<Value>(file: string, read: () => Value): Value {
 
 /** Reads the keys of a `--command-config` file or a profile. Throws a CommandFailure if it is unreadable or invalid. */
 export function clientProperties(file: string): ReadonlyMap<string, string> {
-  return reading(file, () => clientKeys(readProperties(file, readFileSync(file, 'utf8'))));
+  return reading(file, () => clientKeys(readPropertiesFile(file)));
 }
 
 /** Reads the `--command-config` file. Throws a CommandFailure if it is unreadable or invalid. */

@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { readProperties, resolveConfigVariables, zookeeperConfig, type ZookeeperConfig } from '@milena/config';
+import { readPropertiesFile, resolveConfigVariables, zookeeperConfig, type ZookeeperConfig } from '@milena/config';
 import { problemText, resolveServerConfig, type ConfigEntry, type ConfigProblem } from '@milena/config-schema';
 import { CommandFailure } from '../command-failure';
 
@@ -31,7 +30,7 @@ function isRelevant(key: string): boolean {
 
 function fileEntries(file: string): readonly ConfigEntry[] {
   try {
-    return readProperties(file, readFileSync(file, 'utf8'));
+    return readPropertiesFile(file);
   } catch (error) {
     throw new CommandFailure(2, `ZooKeeper properties ${file}: ${(error as Error).message}`);
   }

@@ -5,13 +5,18 @@ export function parentDirectory(path: string): string {
   return slash <= 0 ? '/' : path.slice(0, slash);
 }
 
-/** Reads a small file as UTF-8 text. Returns undefined if the file does not exist. */
+/** Reads a small file that Milena or Kafka wrote, as UTF-8 text. Returns undefined if the file does not exist. */
 export function readTextFile(disk: Disk, path: string): string | undefined {
+  return readSmallFile(disk, path)?.toString();
+}
+
+/** Reads all bytes of a small file. Returns undefined if the file does not exist. */
+export function readSmallFile(disk: Disk, path: string): Buffer | undefined {
   if (!disk.exists(path)) return undefined;
   const file = disk.open(path, { readOnly: true });
   try {
     const bytes = Buffer.alloc(file.size());
-    return bytes.toString('utf8', 0, file.pread(bytes, 0));
+    return bytes.subarray(0, file.pread(bytes, 0));
   } finally {
     file.close();
   }

@@ -90,6 +90,7 @@ export const CONSUMER_GROUP_KEYS = {
     type: 'enum',
     default: 'bidirectional',
     values: ['disabled', 'upgrade', 'downgrade', 'bidirectional'],
+    ignoresCase: true,
     scope: 'broker',
     update: 'read-only',
     doc: 'Controls online migration between the classic and the KIP-848 consumer protocol. `upgrade` converts a classic group when its first KIP-848 member joins, `downgrade` converts it back when the last such member leaves, `bidirectional` allows both and `disabled` neither. With `disabled`, a classic member cannot join a consumer group that has members.',

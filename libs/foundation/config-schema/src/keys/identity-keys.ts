@@ -44,6 +44,7 @@ export const IDENTITY_KEYS = {
   },
   'log.dir': {
     type: 'list',
+    escapesCommas: true,
     default: '/tmp/kafka-logs',
     scope: 'all',
     update: 'read-only',
@@ -51,12 +52,14 @@ export const IDENTITY_KEYS = {
   },
   'log.dirs': {
     type: 'list',
+    escapesCommas: true,
     scope: 'all',
     update: 'read-only',
-    doc: 'Comma-separated log directories in which the node stores its data, usually one per disk (JBOD). Takes precedence over log.dir. A gateway, shim or schema registry stores its copy of the metadata log on disk only if both node.id and a directory are set.',
+    doc: 'Comma-separated log directories in which the node stores its data, usually one per disk (JBOD). Takes precedence over log.dir. A backslash before a comma makes it part of the name. A gateway, shim or schema registry stores its copy of the metadata log on disk only if both node.id and a directory are set.',
   },
   'cordoned.log.dirs': {
     type: 'list',
+    escapesCommas: true,
     default: '',
     scope: 'broker',
     update: 'per-broker',

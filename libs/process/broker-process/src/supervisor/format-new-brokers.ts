@@ -1,4 +1,5 @@
 import type { MachineBroker, NodeConfig } from '@milena/config';
+import { directoriesText } from '@milena/config-schema';
 import { shellWord } from '@milena/model';
 import type { Platform } from '@milena/platform';
 import { formatStorage, ownMetaProperties } from '@milena/raft-driver';
@@ -65,7 +66,7 @@ function formatCommand(
 ): string {
   const overrides = [
     `node.id=${nodeId}`,
-    `log.dirs=${metadataDir}`,
+    `log.dirs=${directoriesText([metadataDir])}`,
     `metadata.log.dir=${metadataDir}`,
     'cordoned.log.dirs=',
   ];

@@ -1,10 +1,8 @@
 import { useId, useState, type ReactNode } from 'react';
 import { Select, TextField } from '../../../ui/fields';
 import { Notice } from '../../../ui/notices';
+import { readSchemaFiles } from './read-schema-files';
 import type { SerdeChoice } from './serde-choice';
-
-/** The files travel in every request, which may have 128 KiB. */
-const FILES_BYTES_MAX = 100 * 1024;
 
 interface SerdeFieldsProps {
   readonly part: 'Key' | 'Value';
@@ -61,20 +59,9 @@ function FilesField({
 }): ReactNode {
   const id = useId();
   const [problem, setProblem] = useState('');
-  const read = async (files: readonly File[]): Promise<void> => {
-    if (files.reduce((sum, { size }) => sum + size, 0) > FILES_BYTES_MAX)
-      throw new Error('The files exceed 100 KiB. Register the schema, or use milena consume or produce.');
-    const all = await Promise.all(files.map(async (file) => ({ path: file.name, text: await file.text() })));
-    // The schema is most likely the file that no other one mentions.
-    const isImported = ({ path }: { path: string }) =>
-      all.some(
-        (other) => other.path !== path && other.text.toLowerCase().includes(path.toLowerCase().replace(/\.avsc$/, '"')),
-      );
-    onChange(all.toSorted((left, right) => Number(isImported(left)) - Number(isImported(right))));
-  };
   const choose = (files: readonly File[]): void => {
     setProblem('');
-    read(files).catch((error: Error) => {
+    readSchemaFiles(files).then(onChange, (error: Error) => {
       setProblem(error.message);
       onChange([]);
     });

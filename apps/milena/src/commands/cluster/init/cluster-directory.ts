@@ -1,8 +1,9 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommandFailure } from '@milena/cli-runtime';
-import { propertiesText, readProperties } from '@milena/config';
+import { propertiesText, readPropertiesFile } from '@milena/config';
 import { SERVICES } from '@milena/model';
+import { InvalidText } from '@milena/model/text';
 import { LOOPBACK_HOSTS, SecurityDirectory } from '../../security/security-directory';
 import { addressesOf, type AssignedNode, type ClusterPlan, type ClusterState, type PlannedNode } from './cluster-plan';
 
@@ -41,8 +42,9 @@ export class ClusterDirectory {
     const file = this.operator.path(STATE_FILE);
     if (existsSync(file)) {
       try {
-        return JSON.parse(readFileSync(file, 'utf8')) as ClusterState;
+        return JSON.parse(this.operator.read(STATE_FILE)) as ClusterState;
       } catch (cause) {
+        if (cause instanceof InvalidText) throw cause;
         throw new CommandFailure(1, `${file} is unreadable; restore it from a backup`, { cause });
       }
     }
@@ -73,7 +75,7 @@ export class ClusterDirectory {
   readProperties(node: AssignedNode): Readonly<Record<string, string>> | undefined {
     if (!existsSync(this.nodePath(node))) return undefined;
     const file = join(this.nodePath(node), 'server.properties');
-    const entries = existsSync(file) ? readProperties(file, readFileSync(file, 'utf8')) : [];
+    const entries = existsSync(file) ? readPropertiesFile(file) : [];
     return Object.fromEntries(entries.map(({ key, text }) => [key, text]));
   }
 
@@ -90,7 +92,7 @@ export class ClusterDirectory {
       ...this.#systemdFiles([`milena-${SERVICES[role].app}.service`]),
       'server.properties': propertiesText(properties),
       'node.pem': keystore,
-      'ca.crt': readFileSync(this.operator.path('ca.crt'), 'utf8'),
+      'ca.crt': this.operator.read('ca.crt'),
       ...(id !== undefined && { 'storage.env': this.#storageVariables(node, state) }),
     });
   }

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { CommandFailure, tableText } from '@milena/cli-runtime';
 import { randomUuid, type Endpoint } from '@milena/model';
+import { decodeText, InvalidText } from '@milena/model/text';
 import { ClusterDirectory } from './cluster-directory';
 import { parseClusterFile } from './cluster-file';
 import { planCluster, type ClusterPlan, type PlannedNode } from './cluster-plan';
@@ -68,10 +69,11 @@ export async function clusterInit(
   for (const warning of new Set(warnings)) stderr.write(`warning: ${warning}\n`);
 }
 
-function readClusterFile(file: string): string {
+export function readClusterFile(file: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    return decodeText(readFileSync(file), file);
   } catch (cause) {
+    if (cause instanceof InvalidText) throw cause;
     const { code } = cause as NodeJS.ErrnoException;
     throw new CommandFailure(2, `${file}: cannot be read (${code === 'ENOENT' ? 'no such file' : code})`, { cause });
   }

@@ -25,7 +25,12 @@ export class YamlReader {
     private readonly file: string,
     text: string,
   ) {
-    this.#document = parseDocument(text, { schema: 'failsafe', lineCounter: this.#lines, prettyErrors: false });
+    // A carriage return alone is a line break of YAML, which the parser does not know.
+    this.#document = parseDocument(text.replace(/\r\n?/g, '\n'), {
+      schema: 'failsafe',
+      lineCounter: this.#lines,
+      prettyErrors: false,
+    });
     for (const { pos, message } of this.#document.errors) this.problems.push(`${this.#place(pos[0])}: ${message}`);
     this.root = this.#value(this.#document.contents, '');
   }

@@ -1,0 +1,32 @@
+import { capturing } from '../../../test/command-outcome';
+import { createLineEncoder, type EncoderOptions } from './line-encoder';
+
+async function encode(options: Partial<EncoderOptions>, ...lines: string[]) {
+  const encoder = await createLineEncoder('orders', { bootstrapServer: 'localhost:1', ...options });
+  const { records, failure } = await encoder(lines.map((line) => Buffer.from(line, 'latin1')));
+  const texts = records.map(({ key, value }) => [key?.toString('latin1'), value.toString('latin1')]);
+  return { records: texts, failure: failure?.message };
+}
+
+describe('the line encoder', () => {
+  it.each(['b', ''])('stops at the line %j, which lacks the key separator', async (line) => {
+    expect(await encode({ keySeparator: ':' }, 'a:1:2', line, 'c:3')).toEqual({
+      records: [['a', '1:2']],
+      failure: 'line 2: no key separator ":" found; this and later lines are not produced',
+    });
+  });
+
+  it('skips and counts blank lines if it encodes', async () => {
+    expect(await encode({ keySeparator: ':', valueFormat: 'int32' }, '', 'a:1', ' \t', 'b:x')).toEqual({
+      records: [['a', '\0\0\0\x01']],
+      failure: expect.stringMatching(/^line 4: value: /),
+    });
+  });
+
+  it('produces empty lines and other bytes unchanged if it does not encode, and warns once', async () => {
+    const lines = ['', '\0a', 'gr\xfcn', '\xff'];
+    const { result, text } = await capturing(process.stderr, () => encode({}, ...lines));
+    expect(result).toEqual({ records: lines.map((line) => [undefined, line]), failure: undefined });
+    expect(text).toMatch(/^[^\n]*line 3 is not UTF-8[^\n]*\n$/);
+  });
+});
