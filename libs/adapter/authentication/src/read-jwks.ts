@@ -43,7 +43,7 @@ async function download(first: URL, options: RequestOptions): Promise<string> {
     if (!REDIRECT_STATUSES.includes(statusCode) || headers.location === undefined)
       throw new Error(`${loggedUrl(url)} responded with HTTP status ${statusCode}`);
     const next = new URL(headers.location, url);
-    // Whoever can change the keys on their way can issue tokens.
+    // An attacker who changes the keys on their way can issue tokens.
     const isLocal = next.hostname === '[::1]' || isLoopbackHost(next.hostname);
     const staysLocal = url.protocol === 'http:' && next.protocol === 'http:' && isLocal;
     if (next.protocol !== 'https:' && !staysLocal)

@@ -56,7 +56,7 @@ describe.each([
     };
   });
 
-  it.each(Object.entries(CALLS))('serves %s, and is asked in the wrong region only once', async (_, call) => {
+  it.each(Object.entries(CALLS))('serves %s, after one request in the wrong region', async (_, call) => {
     expect([await outcomeOf(call()), await outcomeOf(call())]).toEqual(['ok', 'ok']);
     expect(signatures().map(({ region }) => region)).toEqual(['eu-west-1', 'us-west-2', 'us-west-2']);
   });

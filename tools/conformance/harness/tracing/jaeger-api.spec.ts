@@ -25,15 +25,28 @@ const V1_TRACE = {
   processes: { p1: { serviceName: SPAN.service, tags: keyValues({ 'service.instance.id': '101' }) } },
   spans: [
     {
-      ...{ traceID: TRACE_ID, spanID: SPAN.id, references: [{ refType: 'CHILD_OF', spanID: SPAN.parent }] },
-      ...{ operationName: SPAN.operation, processID: 'p1', startTime: 1_800_000_000_000_500, duration: 2_000 },
-      ...{ tags: keyValues(SPAN.tags), logs: [{ fields: keyValues({ event: 'voted' }) }] },
+      traceID: TRACE_ID,
+      spanID: SPAN.id,
+      references: [{ refType: 'CHILD_OF', spanID: SPAN.parent }],
+      operationName: SPAN.operation,
+      processID: 'p1',
+      startTime: 1_800_000_000_000_500,
+      duration: 2_000,
+      tags: keyValues(SPAN.tags),
+      logs: [{ fields: keyValues({ event: 'voted' }) }],
     },
   ],
 };
 const otlpSpan = (traceId: string) => ({
-  ...{ traceId, spanId: SPAN.id, parentSpanId: SPAN.parent, name: SPAN.operation, kind: 2, status: { code: 2 } },
-  ...{ startTimeUnixNano: '1800000000000500000', endTimeUnixNano: '1800000000002500000', events: [{ name: 'voted' }] },
+  traceId,
+  spanId: SPAN.id,
+  parentSpanId: SPAN.parent,
+  name: SPAN.operation,
+  kind: 2,
+  status: { code: 2 },
+  startTimeUnixNano: '1800000000000500000',
+  endTimeUnixNano: '1800000000002500000',
+  events: [{ name: 'voted' }],
   attributes: keyValues({ outcome: { stringValue: 'elected' }, epoch: { intValue: '3' } }),
 });
 const resource = {

@@ -97,7 +97,7 @@ export class S3Connection {
     } catch (error) {
       const failure = s3Failure(error);
       const bucketRegion = bucketRegionOf(error) ?? region;
-      // The SDK's `followRegionRedirects` would ask the wrong region first in every request.
+      // The SDK's `followRegionRedirects` would send every request to the wrong region first.
       if (bucketRegion !== region) {
         this.#bucketRegion = bucketRegion;
         if (this.#client === client) this.#client = undefined;
