@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { globSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProcessRole } from '@milena/model';
 import { startArchiveCluster } from '../harness/archive-cluster.ts';
@@ -12,17 +12,25 @@ import { registryCalls } from '../harness/schema-registry.ts';
 import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title =
-  'no record or schema is lost or fails while each node is upgraded from the archives of the previous commit, and downgraded again';
+  'no record or schema is lost or fails while each node is upgraded from the archives of the newest commit with stored data, and downgraded again';
 export const needs = ['kcat', 'python'];
 export const tier = 'full';
 export const timeoutMs = 1_800_000;
 export const covers = ['proto/', 'tools/release/'];
 
 /** The case fails if this revision cannot build archives: an upgrade that was not tested must not look like a pass. */
-const PREVIOUS = process.env.MILENA_UPGRADE_FROM ?? 'HEAD~1';
+const PREVIOUS = process.env.MILENA_UPGRADE_FROM ?? 'feece2296';
 const topic = 'upgrade';
 const partitions = 6;
 const WITHIN_MS = 120_000;
+/** Each version must read the snapshots and the objects that the other has written. */
+const STORING = [
+  'metadata.log.max.snapshot.interval.ms=5000',
+  'remote.log.storage.system.enable=true',
+  'remote.log.manager.task.interval.ms=2000',
+  'log.retention.check.interval.ms=2000',
+];
+const TIERED = ['remote.storage.enable=true', 'segment.ms=10000', 'local.retention.ms=1'];
 
 /** Waits until the next node may stop: all ISRs are complete, all voters have caught up, and records are acknowledged. */
 async function untilRecovered(cluster: Cluster, load: Load) {
@@ -38,8 +46,14 @@ async function untilRecovered(cluster: Cluster, load: Load) {
   await until('more acknowledgements', WITHIN_MS, () => load.rows().length > before + 100);
 }
 
-async function createTopicWithRelease(cluster: Cluster, release: Release, name: string) {
-  const settings = ['--partitions', `${partitions}`, '--replication-factor', '3', '--config', 'min.insync.replicas=2'];
+async function createTopicWithRelease(
+  cluster: Cluster,
+  release: Release,
+  name: string,
+  configs: readonly string[] = [],
+) {
+  const settings = ['--partitions', `${partitions}`, '--replication-factor', '3'];
+  for (const config of ['min.insync.replicas=2', ...configs]) settings.push('--config', config);
   await runCommand(release.cli!.command, ['topic', 'create', name, ...settings, '-b', cluster.bootstrap]);
 }
 
@@ -71,11 +85,13 @@ export async function run(note: Note) {
     await buildArchives(at('current'));
     const previous = await unpackArchives(at('previous'), at('previous'));
     const current = await unpackArchives(at('current'), at('current'));
-    mkdirSync(at('data'));
+    for (const name of ['data', 'bucket']) mkdirSync(at(name));
+    const settings = [...STORING, `remote.log.storage.url=file://${at('bucket')}`];
+    const uploads = () => globSync('topics/*/*/*.index', { cwd: at('bucket') }).length;
     const counts = { controller: 3, broker: 3, gateway: 1, zookeeper: 1, registry: 2 };
-    started = await startArchiveCluster({ release: previous, counts, directory: at('data') });
+    started = await startArchiveCluster({ release: previous, counts, directory: at('data'), settings });
     const { cluster, switchTo } = started;
-    await createTopicWithRelease(cluster, previous, topic);
+    await createTopicWithRelease(cluster, previous, topic, TIERED);
     load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 200, directory });
     await untilRecovered(cluster, load);
     const schemaIds = new Map<number, string>();
@@ -96,6 +112,8 @@ export async function run(note: Note) {
         // Metadata that is written by this mix of versions must be readable by all later ones.
         await createTopicWithRelease(cluster, release, `${name}-${role}`);
       }
+      const before = uploads();
+      await until(`uploads after the ${name}`, WITHIN_MS, () => uploads() > before);
       note(`${name} of 10 nodes: ${((performance.now() - startedMs) / 1000).toFixed(0)} s`);
     }
     const rows = await load.stop();

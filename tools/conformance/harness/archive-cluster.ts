@@ -67,23 +67,28 @@ function writeConfig(
 /**
  * Formats and starts a cluster. A `release` is a result of `unpackArchives`. Returns the `cluster`, and
  * `switchTo(release, role, id)`, which stops a node cleanly and waits until it is ready again from another release.
- * @param options `counts` is by role. `cluster.stop()` deletes `directory`.
+ * @param options `counts` is by role, and `settings` are for all nodes. `cluster.stop()` deletes `directory`.
  */
 export async function startArchiveCluster({
   release,
   counts,
   directory,
   env = {},
+  settings = [],
 }: {
   release: Release;
   counts: Counts;
   directory: string;
   env?: Record<string, string>;
+  settings?: readonly string[];
 }) {
   const nodes = await planNodes(counts, directory);
   const withRole = (role: ProcessRole) => nodes.filter((node) => node.role === role);
   const controllers = withRole('controller');
-  const set = [`controller.quorum.bootstrap.servers=${controllers.map(({ listeners }) => listeners.CONTROLLER)}`];
+  const set = [
+    `controller.quorum.bootstrap.servers=${controllers.map(({ listeners }) => listeners.CONTROLLER)}`,
+    ...settings,
+  ];
   for (const node of nodes) writeConfig(node, { release, directory, set });
   const voters = controllers.map(({ id, listeners }) => `${id}@${listeners.CONTROLLER}:${`${id}`.padEnd(22, 'A')}`);
   for (const { role, config } of [...controllers, ...withRole('broker')]) {
