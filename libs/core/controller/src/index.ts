@@ -1,6 +1,6 @@
 export { decide, type Decision, type UnfinishedSweep } from './decision';
 export { controllerDefaults, type ControllerDefaults } from './controller-defaults';
-export { abortRecords, bootstrapRecords, type BootstrapMetadata } from './cluster/bootstrap';
+export { abortRecords, bootstrapRecords, metadataVersionRecords, type BootstrapMetadata } from './cluster/bootstrap';
 export { finalizedFeaturesError } from './cluster/feature-levels';
 export { KRAFT_VERSION_FEATURE, ZNODES_FEATURE } from './cluster/feature-names';
 export { kraftVersionRecords } from './cluster/kraft-version';

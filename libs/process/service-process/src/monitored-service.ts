@@ -4,7 +4,6 @@ import { reachableHost, type NodeConfig } from '@milena/config';
 import { replicationSettings } from '@milena/config-schema';
 import { MILENA_VERSION, PROCESS_ROLES, success } from '@milena/model';
 import { LocalNode } from '@milena/node-service';
-import { nodeDisk } from '@milena/platform-node';
 import {
   createPublicHealthHandler,
   whyNotInSync,
@@ -13,7 +12,6 @@ import {
   type ServiceTelemetry,
 } from '@milena/telemetry';
 import { createAutoFormatter } from './auto-format/auto-formatter';
-import { checkMetadataVersion } from './check-metadata-version';
 import { sampleEventLoopLoad } from './event-loop-load';
 import { createMonitorEndpoint } from './monitor-endpoint';
 import { nodeDiagnostics } from './node-diagnostics';
@@ -44,8 +42,6 @@ export interface MonitoredServiceOptions {
  * can be observed. If `monitor.listeners` is not set and the default port is in use, only a warning is logged.
  */
 export function createMonitoredService({ config, telemetry, create, onFatal }: MonitoredServiceOptions): Service {
-  // This comes first, because every role writes to its directories as it starts.
-  if (!config.isDiskless) checkMetadataVersion(nodeDisk, config.metadataDir);
   const { outputs } = telemetry;
   outputs.meter.gauge('milena_build_info', 'Always 1; the label is the version that this process runs.', () => [
     { labels: { version: MILENA_VERSION }, value: 1 },

@@ -38,16 +38,14 @@ describe('the first active controller', () => {
     expect(since.map((value) => decodeMetadataRecord(value).type)).toEqual(['RegisterControllerRecord']);
   });
 
-  it('writes nothing to a log that ends at an unsupported metadata.version', async () => {
+  it('raises the metadata.version of an early cluster before it writes anything else', async () => {
     const cluster = new TestCluster();
-    const level = encodeMetadataRecord({ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 30 });
-    cluster.quorum.load({ offset: offset(1), epoch: 0 }, [Buffer.from(level)]);
-    const activation = async (): Promise<void> => {
-      cluster.quorum.elect(101);
-      await cluster.time.advance(10);
-    };
-    await expect(activation()).rejects.toThrow('the cluster is at level 30 of metadata.version');
-    expect(cluster.quorum.batches).toEqual([]);
+    const level = { type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 29 } as const;
+    cluster.quorum.load({ offset: offset(1), epoch: 0 }, [Buffer.from(encodeMetadataRecord(level))]);
+    cluster.quorum.elect(101);
+    await cluster.time.advance(10);
+    const [first] = cluster.quorum.batches.flatMap(({ records }) => records);
+    expect(decodeMetadataRecord(first!)).toEqual({ ...level, featureLevel: 31 });
   });
 });
 

@@ -53,7 +53,7 @@ export function replayedDelta(
 }
 
 function supported(image: MetadataImage, features: readonly SupportedFeature[]): MetadataImage {
-  // The history of an upgraded cluster starts at lower levels. A controller checks the last one when it becomes active.
+  // The history of an upgraded cluster starts at lower levels. A controller raises the last one when it becomes active.
   if (image.featureLevel(METADATA_VERSION_FEATURE) >= METADATA_VERSION_MIN) checkFeatureLevels(image, features);
   return image;
 }

@@ -5,6 +5,7 @@ import {
   controllerDefaults,
   decide,
   kraftVersionRecords,
+  metadataVersionRecords,
   scramSecretRecords,
 } from '@milena/controller';
 import type { ControllerDefaults, Decision } from '@milena/controller';
@@ -31,7 +32,6 @@ import { LinkChangeDriver } from './mirror/link-change-driver';
 import { NoOpRecordWriter } from './no-op-record-writer';
 import { PartitionSweeper, type SweepOrigin } from './partition-sweeper';
 import { readBootstrapMetadata } from './read-bootstrap-metadata';
-import { checkFeatureLevels } from './unsupported-feature-level';
 import { traceChanges } from './tracing/change-spans';
 import { eventTrace, type ControllerEvent } from './tracing/event-trace';
 import { ZookeeperControlManager } from './znodes/zookeeper-control-manager';
@@ -340,10 +340,15 @@ export class QuorumController implements ActingController, MetadataLogListener {
   /** The first writes of a new active controller: aborts an open transaction and adds missing bootstrap records. */
   #prepareLog(epoch: number): void {
     const { logger, random } = this.#options.platform;
-    checkFeatureLevels(this.latestImage, this.defaults.supportedFeatures);
     if (abortRecords(this.latestImage).length > 0) {
       logger.warn('aborting a metadata transaction that a previous controller left open', { epoch });
       this.submitInBackground('abort transaction', (image) => decide(abortRecords(image), undefined));
+    }
+    if (metadataVersionRecords(this.latestImage).length > 0) {
+      logger.warn('raising metadata.version to the lowest supported level; nodes of earlier versions will stop', {
+        epoch,
+      });
+      this.submitInBackground('metadata version', (image) => decide(metadataVersionRecords(image), undefined));
     }
     const kraftVersion = this.#options.metadataLog.kraftVersion();
     const migration = this.migration.isEnabled && { migrationId: randomUuid((count) => random.bytes(count)) };

@@ -38,6 +38,9 @@ export function bootstrapRecords(
   const { chosen, kraftVersion, others = [] } = { ...metadata, ...migrationOverrides(metadata) };
   const highest = defaults.supportedFeatures.map(({ name, maxLevel }) => [name, maxLevel] as const);
   const levels = new Map([...(chosen ?? highest), [KRAFT_VERSION_FEATURE, kraftVersion]]);
+  // An early build may have formatted the directory.
+  if ((levels.get(METADATA_VERSION_FEATURE) ?? Infinity) < METADATA_VERSION_MIN)
+    levels.set(METADATA_VERSION_FEATURE, METADATA_VERSION_MIN);
   return [
     { type: 'BeginTransactionRecord', name: 'bootstrap' },
     ...[...levels]
@@ -55,6 +58,16 @@ function migrationOverrides({ migrationId }: BootstrapMetadata): Partial<Bootstr
     chosen: new Map([[METADATA_VERSION_FEATURE, METADATA_VERSION_MIN]]),
     others: [{ type: 'ZkMigrationStateRecord', state: 'PRE_MIGRATION', migrationId }],
   };
+}
+
+/**
+ * The record that raises the metadata.version of an early cluster to the lowest one that this version runs at. Those
+ * levels only added record types, so the log needs no other change.
+ */
+export function metadataVersionRecords(image: MetadataImage): readonly MetadataRecord[] {
+  const level = image.featureLevel(METADATA_VERSION_FEATURE);
+  if (level === 0 || level >= METADATA_VERSION_MIN) return [];
+  return [{ type: 'FeatureLevelRecord', name: METADATA_VERSION_FEATURE, featureLevel: METADATA_VERSION_MIN }];
 }
 
 /** The record that aborts a metadata transaction left open by a previous controller, if there is one (KIP-868). */
