@@ -24,6 +24,8 @@ export const PRODUCER_IDS_PATH = '/latest_producer_id_block';
 export const BROKER_SEQUENCE_PATH = '/brokers/seqid';
 /** Parent znode of the copies of corrupt config znodes. Apache Kafka has no such path. */
 export const CORRUPT_CONFIG_PATH = '/config/damaged';
+/** Znode that exists only in a cluster that an early build has run (decision 75). Apache Kafka has no such path. */
+export const LEGACY_KEY_HASH_PATH = '/config/legacy-key-hash';
 
 /** Parent znode of the configs of each resource type. */
 export const CONFIG_PATHS: Readonly<Record<ConfigResourceType, string>> = {
@@ -52,6 +54,7 @@ export const CLUSTER_SUBTREES: readonly string[] = [
   CLIENTS_PATH,
   IPS_PATH,
   SCRAM_SECRET_PATH,
+  LEGACY_KEY_HASH_PATH,
   ...Object.values(ACL_PATHS),
 ];
 

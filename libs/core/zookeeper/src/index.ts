@@ -8,6 +8,7 @@ export {
   readControllerBody,
   readControllerEpochBody,
 } from './bodies/controller-bodies';
+export { legacyKeyHashBody, readLegacyKeyHashBody } from './bodies/legacy-key-hash-body';
 export {
   migrationBody,
   readKraftControllerEpoch,

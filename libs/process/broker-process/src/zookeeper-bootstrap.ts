@@ -3,9 +3,11 @@ import type { Platform } from '@milena/platform';
 import { callTo, readMigrationBody } from '@milena/zookeeper';
 import { MIGRATION_PATH, openZnodes } from '@milena/zookeeper-controller';
 import {
+  hasRunEarlyBuild,
   NodeSession,
   newBrokerId,
   prepareCluster,
+  recordLegacyKeyHash,
   zookeeperModeError,
   type ZookeeperAccess,
 } from '@milena/zookeeper-controller-server';
@@ -37,6 +39,14 @@ export class ZookeeperBootstrap {
     const found = await this.#withSession((session) => session.request(call));
     const error = zookeeperModeError(found?.ok ? readMigrationBody(found.value.data) : undefined, isMigrationEnabled);
     if (error !== undefined) throw error;
+  }
+
+  /** Records the key hash of the internal topics if an early build has run on `dirs`. False if `close` is called first. */
+  async recordKeyHash(dirs: readonly string[]): Promise<boolean> {
+    const { address, acl = openZnodes } = this.zookeeper;
+    const options = { chroot: address.chroot, acl, logs: { platform: this.platform, dirs } };
+    if (!hasRunEarlyBuild(options.logs)) return true;
+    return (await this.#withSession((session) => recordLegacyKeyHash(session, options))) ?? false;
   }
 
   /** Generates a unique broker id. Call `clusterId` first, which creates the znodes. */

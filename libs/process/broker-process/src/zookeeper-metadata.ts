@@ -47,7 +47,10 @@ export class ZookeeperMetadata implements MetadataSource {
     if (clusterId === undefined) return undefined;
     await this.#bootstrap.checkMigration(this.#config.zkMigration !== undefined);
     await formatObserverStorage(platform, this.#config, clusterId);
-    return ownMetaProperties(platform.disk, metadataDir, { nodeId, configFile });
+    const meta = ownMetaProperties(platform.disk, metadataDir, { nodeId, configFile });
+    // The directories of another cluster say nothing about this one.
+    const isOwn = meta.clusterId === clusterId;
+    return isOwn && !(await this.#bootstrap.recordKeyHash(this.#config.dataDirs)) ? undefined : meta;
   }
 
   follow({ clusterId }: MetaProperties, serviceHost: ServiceHost): FollowedMetadata {

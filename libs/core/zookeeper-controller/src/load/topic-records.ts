@@ -1,7 +1,20 @@
 import type { MetadataRecord, PartitionRecord } from '@milena/metadata';
 import { NO_NODE, ZERO_UUID, type Offset, type Uuid } from '@milena/model';
-import { readPartitionStateBody, readTopicBody, type PartitionAssignment } from '@milena/zookeeper';
-import { CONFIG_PATHS, deletionPath, partitionsPath, statePath, topicPath, TOPICS_PATH } from '../kafka-paths';
+import {
+  readLegacyKeyHashBody,
+  readPartitionStateBody,
+  readTopicBody,
+  type PartitionAssignment,
+} from '@milena/zookeeper';
+import {
+  CONFIG_PATHS,
+  deletionPath,
+  LEGACY_KEY_HASH_PATH,
+  partitionsPath,
+  statePath,
+  topicPath,
+  TOPICS_PATH,
+} from '../kafka-paths';
 import { CorruptZnode, readZnode, type ClusterZnodes } from './cluster-znodes';
 
 /** Leader and ISR state of a partition: everything except its replica assignment. */
@@ -23,6 +36,8 @@ export interface TopicsContext {
  */
 export function* topicRecords(znodes: ClusterZnodes, context: TopicsContext): Iterable<MetadataRecord> {
   const topicIds = new Set<Uuid>();
+  const legacy = znodes.find(LEGACY_KEY_HASH_PATH);
+  const legacyIds = legacy === undefined ? [] : readZnode(legacy, readLegacyKeyHashBody);
   for (const name of znodes.children(TOPICS_PATH)) {
     const path = topicPath(name);
     const znode = znodes.find(path);
@@ -33,7 +48,7 @@ export function* topicRecords(znodes: ClusterZnodes, context: TopicsContext): It
     const topicId = storedId ?? context.newTopicId();
     if (topicIds.has(topicId)) throw new CorruptZnode(path, 'duplicate topic id');
     topicIds.add(topicId);
-    yield { type: 'TopicRecord', name, topicId };
+    yield { type: 'TopicRecord', name, topicId, ...(legacyIds.includes(topicId) && { hasLegacyKeyHash: true }) };
     for (const [partitionId, assigned] of assignment.entries()) {
       const directories = assigned.replicas.map(() => ZERO_UUID);
       const leadership = leadershipOf(znodes, statePath(name, partitionId), assigned, context);
