@@ -6,7 +6,8 @@ import { pointTimeMs, pointTimeText } from '../format/point-keys';
 import { completePoint, type KnownTopic, type PointCatalog } from '../points/point-catalog';
 import { storeFailure } from '../store-failure';
 import { hasObjects } from './list-partitions';
-import { keysOf, loadPoint, readNewest, type TopicsBackup } from './load-backup';
+import { keysOf, loadPoint, type TopicsBackup } from './load-backup';
+import { readNewest } from './read-newest';
 import type { RestorePass } from './restore-pass';
 import { namesText } from './restore-report';
 

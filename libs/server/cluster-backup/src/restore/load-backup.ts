@@ -1,14 +1,14 @@
 import { OFFSETS_TOPIC } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import { parsePointName } from '@milena/recovery-points';
-import { isObjectLost } from '@milena/remote-log';
 import { backupKey, highestGeneration, listBackups, parseBackupKey, type BackupListing } from '../format/backup-keys';
-import { readBackupObject } from '../format/backup-object';
 import { MetadataBackup } from '../format/metadata-entries';
 import { listPoints, POINTS_PREFIX, pointTimeMs, pointTimeText } from '../format/point-keys';
 import { RecoveryPoint } from '../format/recovery-point';
 import { decodeSchemaEntry } from '../format/schema-entries';
 import { storeFailure } from '../store-failure';
+import { loadEarlyOffsets } from './load-early-offsets';
+import { readNewest } from './read-newest';
 import type { RestorePass } from './restore-pass';
 
 /** What a restore takes topics from. */
@@ -24,6 +24,8 @@ export interface TopicsBackup {
 export interface LoadedBackup extends TopicsBackup {
   /** The highest generation of any upload in the store. */
   readonly generation: number;
+  /** The group offsets of the point, or of a backup from before recovery points. */
+  readonly offsets: RecoveryPoint['offsets'] | undefined;
   /** Undefined if the source had no schemas topic. */
   readonly schemas: { readonly key: string; readonly timeMs: number; readonly recordCount: number } | undefined;
 }
@@ -47,12 +49,16 @@ export async function loadBackup(pass: RestorePass, resumedPoint?: string): Prom
   if (!topics.ok) return topics;
   const schemas = await readNewest(pass, keysOf(listing, 'schemas'), () => new SchemasUpload());
   if (!schemas.ok) return schemas;
+  const offsets =
+    topics.value.point === undefined ? await loadEarlyOffsets(pass, listing) : success(topics.value.point.offsets);
+  if (!offsets.ok) return offsets;
   const generation = Math.max(highestGeneration(listing), parsePointName(names.value.at(-1) ?? '')?.generation ?? 0);
-  warnOfMissingParts(pass, listing, { ...topics.value, generation });
+  warnOfMissingParts(pass, listing, { ...topics.value, generation, offsets: offsets.value });
   const { key, content } = schemas.value ?? {};
   return success({
     ...topics.value,
     generation,
+    offsets: offsets.value,
     schemas:
       key === undefined
         ? undefined
@@ -118,23 +124,6 @@ export function keysOf(listing: BackupListing, part: 'metadata' | 'schemas'): re
   return listing.get(part)?.map(backupKey) ?? [];
 }
 
-/** Reads the first of `keys` that is intact into a new `create()`. Returns undefined if none is. */
-export async function readNewest<Content extends { add(entry: Buffer): void }>(
-  pass: RestorePass,
-  keys: readonly string[],
-  create: (key: string) => Content,
-): Promise<Result<{ readonly content: Content; readonly key: string } | undefined>> {
-  for (const key of keys) {
-    const content = create(key);
-    const read = await readBackupObject(pass, { store: pass.source, key }, (entry) => content.add(entry));
-    if (read.ok) return success({ content, key });
-    if (read.error.isUnsupported === true) return failure('INVALID_CONFIG', read.error.message);
-    if (!isObjectLost(read.error)) return storeFailure(read.error);
-    pass.report.warn(`${read.error.message} An older upload is used if there is one.`, { dataLoss: true });
-  }
-  return success(undefined);
-}
-
 /** Validates and counts the entries of one upload of schemas. The leader of the schemas topic reads them itself. */
 class SchemasUpload {
   recordCount = 0;
@@ -148,11 +137,22 @@ class SchemasUpload {
 function warnOfMissingParts(
   { report, config, request }: RestorePass,
   listing: BackupListing,
-  { metadata, point, generation }: TopicsBackup & { readonly generation: number },
+  { metadata, point, generation, offsets }: Omit<LoadedBackup, 'schemas'>,
 ): void {
   const lost = (message: string): void => report.warn(message, { dataLoss: true });
   const has = (name: string): boolean => [...metadata.topics.values()].some((topic) => topic.name === name);
-  if (point === undefined) {
+  if (point === undefined && offsets !== undefined) {
+    report.warn(
+      'The backup is from before recovery points. It has no records of compacted topics, and the offset of a group may be ahead of the results that are restored.',
+    );
+    const missing = [...metadata.topics.values()]
+      .filter(({ name }) => name === OFFSETS_TOPIC)
+      .flatMap(({ partitionCount }) =>
+        Array.from({ length: partitionCount }, (_, index) => `offsets/${index}` as const),
+      )
+      .filter((part) => !listing.has(part));
+    report.warnAbout(missing, 'The source had not uploaded these parts of its backup');
+  } else if (point === undefined) {
     const message = 'The backup has no recovery point, so it has no group offsets and no records of compacted topics.';
     report.warn(message, { dataLoss: has(OFFSETS_TOPIC) });
   } else if (request.asOfMs === 0 && parsePointName(point.name)?.generation !== generation)

@@ -19,7 +19,7 @@ interface TopicLogs {
   readonly ranges: ReadonlyMap<number, Pick<RemoteLogState, 'startOffset' | 'endOffset'>>;
 }
 
-/** Commits the offsets of a recovery point, clamped to the records that are restored. */
+/** Commits the offsets of a backup, clamped to the records that are restored. */
 export class OffsetRestorer {
   readonly groups = new Set<string>();
   clampedCount = 0;
@@ -28,7 +28,7 @@ export class OffsetRestorer {
 
   constructor(
     private readonly pass: RestorePass,
-    private readonly point: RecoveryPoint | undefined,
+    private readonly entries: RecoveryPoint['offsets'] | undefined,
   ) {}
 
   /** Commits the offsets of all groups in these topics, which need not exist yet. */
@@ -36,7 +36,7 @@ export class OffsetRestorer {
     const slicer = new TimeSlicer(this.pass.platform);
     const round: Plain<GroupTopicOffsets>[] = [];
     for (const logs of topics) {
-      for (const entry of this.point?.offsets.get(logs.topic.sourceId) ?? []) {
+      for (const entry of this.entries?.get(logs.topic.sourceId) ?? []) {
         round.push(this.#clamped(entry, logs));
         if (slicer.isDue()) await slicer.pause();
         if (round.length < ENTRIES_PER_ROUND) continue;

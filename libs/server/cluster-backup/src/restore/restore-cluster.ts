@@ -63,7 +63,7 @@ async function runPass(pass: RestorePass): Promise<Result<Summary>> {
   if (!topics.ok) return topics;
   const named = checkTopicNames(pass.image(), topics.value);
   if (!named.ok) return named;
-  if (backup.point !== undefined) await warnOfGroups(pass, backup.point, topics.value);
+  await warnOfGroups(pass, backup, topics.value);
   // ACLs precede the topics that they protect, and users come last, so that their clients find a complete cluster.
   const acls = await restoreAcls(pass, metadata);
   if (!acls.ok) return acls;
@@ -73,7 +73,7 @@ async function runPass(pass: RestorePass): Promise<Result<Summary>> {
   if (!quotas.ok) return quotas;
   const schemas = await restoreSchemas(pass, backup);
   if (!schemas.ok) return schemas;
-  const restorer = new TopicRestorer(pass, backup.point);
+  const restorer = new TopicRestorer(pass, backup.offsets);
   const restored = await restorer.restore(topics.value);
   if (!restored.ok) return restored;
   const users = await restoreUsers(pass, metadata);

@@ -39,12 +39,12 @@ export async function restoreTopic(dryRun: RestorePass, catalog: PointCatalog): 
   planner.warn();
   const topic = { ...planned, name, id: randomUuid((count) => platform.random.bytes(count)) };
   // A group that has never read the new name must not appear to lag behind it.
-  const point = name === request.topic ? backup.point : undefined;
-  let restorer = new TopicRestorer(dryRun, point);
+  const offsets = name === request.topic ? backup.point?.offsets : undefined;
+  let restorer = new TopicRestorer(dryRun, offsets);
   let outcome = await restorer.restore([topic]);
   if (outcome.ok && !request.validateOnly) {
     const pass = { ...dryRun, isDryRun: false };
-    restorer = new TopicRestorer(pass, point);
+    restorer = new TopicRestorer(pass, offsets);
     outcome = checkDataLoss(pass);
     if (outcome.ok)
       outcome = await (topic.kind === 'tiered' ? restoreTiered(pass, restorer, topic) : restorer.restore([topic]));

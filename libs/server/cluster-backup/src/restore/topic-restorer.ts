@@ -53,12 +53,12 @@ export class TopicRestorer {
   #doneCount = 0;
   #totalCount = 0;
 
-  /** `point` has the group offsets to restore, if any. */
+  /** `offsets` are the group offsets to restore, if any. */
   constructor(
     private readonly pass: RestorePass,
-    point: RecoveryPoint | undefined,
+    offsets: RecoveryPoint['offsets'] | undefined,
   ) {
-    this.offsets = new OffsetRestorer(pass, point);
+    this.offsets = new OffsetRestorer(pass, offsets);
   }
 
   async restore(topics: readonly PlannedTopic[]): Promise<Result<void>> {

@@ -1,6 +1,6 @@
 import { TimeSlicer } from '@milena/platform';
 import { decodeOffsetEntry } from '../format/offset-entries';
-import type { RecoveryPoint } from '../format/recovery-point';
+import type { LoadedBackup } from './load-backup';
 import type { PlannedTopic } from './plan-topics';
 import type { RestorePass } from './restore-pass';
 import { namesText } from './restore-report';
@@ -11,21 +11,22 @@ import { namesText } from './restore-report';
  */
 export async function warnOfGroups(
   { report, platform }: RestorePass,
-  point: RecoveryPoint,
+  { point, metadata, offsets }: LoadedBackup,
   topics: readonly PlannedTopic[],
 ): Promise<void> {
+  if (offsets === undefined) return;
   const groupOf = (entry: Buffer): string => decodeOffsetEntry(entry).groupId;
   const advice = 'Share groups are not restored. Set the start offsets of these before their consumers start';
-  report.warnAbout(point.offsets.get('')?.map(groupOf) ?? [], advice);
+  report.warnAbout(offsets.get('')?.map(groupOf) ?? [], advice);
   // By name, because a topic that was created again or restored since the point has another id.
-  const pointNames = new Set(Array.from(point.metadata.topics.values(), ({ name }) => name));
+  const pointNames = new Set(Array.from((point?.metadata ?? metadata).topics.values(), ({ name }) => name));
   const unprotected = topics.filter(({ name, backups }) => backups.size === 0 && pointNames.has(name));
   if (unprotected.length === 0) return;
   const unprotectedIds = new Set(unprotected.map(({ sourceId }) => sourceId));
   const related = new Map<string, Set<string>>();
   const slicer = new TimeSlicer(platform);
   for (const { sourceId, name } of topics) {
-    for (const groupId of point.offsets.get(sourceId)?.map(groupOf) ?? []) {
+    for (const groupId of offsets.get(sourceId)?.map(groupOf) ?? []) {
       const names = related.get(groupId) ?? new Set<string>();
       related.set(groupId, unprotectedIds.has(sourceId) ? names.add(name) : names);
     }

@@ -90,6 +90,13 @@ describe('a restore', () => {
     expect(await cluster.committed('of-plain')).toMatchObject({ offset: 0 });
   });
 
+  it('takes no offsets from the uploads of a recovery point that was not completed', async () => {
+    const source = await sourceCluster({}, (cluster) => cluster.commit('readers', 1));
+    for (const key of source.uploads('points')) lose(source, key);
+    const { summary } = await (await source.successor()).restore({ ...TAKE_OVER, allowDataLoss: true });
+    expect(summary).toMatchObject({ groupCount: 0, dataLossCount: 1 });
+  });
+
   it('reports the times of the recovery point, and of the later metadata and schemas', async () => {
     const source = await sourceCluster();
     const pointMs = await source.makePoint();
