@@ -73,8 +73,8 @@ export interface ClusterOptions {
   brokers?: number;
   gateways?: number;
   shims?: number;
-  /** Schema registries (role `registry`, ids from 401); see schema-registry.ts. */
-  registries?: number;
+  /** Schema registries (role `registry`, ids from 401); see schema-registry.ts. Null for a build that has none. */
+  registries?: number | null;
   /** Whether to create the example topics and traffic of `milena dev --demo`. */
   demo?: boolean;
   /** Whether to pass `--secure`. Cases use the cluster kind `secured` instead. */
@@ -109,7 +109,7 @@ export async function startCluster({
   const counts = Object.entries({ controllers, brokers, gateways, shims, registries });
   const args = [milena, 'dev', '--json', '--any-port', '--data', data, ...(demo ? ['--demo'] : [])];
   if (secure) args.push('--secure');
-  args.push(...counts.flatMap(([kind, count]) => [`--${kind}`, `${count}`]));
+  args.push(...counts.flatMap(([kind, count]) => (count === null ? [] : [`--${kind}`, `${count}`])));
   for (const setting of [...asServices, ...set]) args.push('--set', setting);
   const started = performance.now();
   const environment = { ...process.env, ...env };

@@ -26,6 +26,7 @@ export const PROJECTS_OF_AREA: Record<string, string[]> = {
   'schema-registry': ['schema-registry-process', 'schema-registry-server', 'schema-registry-client'],
   security: ['security', 'authentication', 'tls', 'connection-admission', 'audit-log'],
   storage: ['log-store', 'log-scrubber'],
+  'stored-data': ['metadata', 'log-store', 'cluster-backup', 'zookeeper-controller-server'],
   'tiered-storage': ['remote-log', 'remote-log-manager', 'object-store', 'cluster-backup', 'recovery-points'],
   tracing: ['telemetry', 'rpc'],
   transactions: ['transactions', 'transaction-coordinator'],

@@ -44,9 +44,7 @@ async function join(
   return { ...member, Generation: response.MemberEpoch };
 }
 
-export async function write(stored: StoredCluster) {
-  await stored.createTopic(TOPIC);
-  await stored.produce(TOPIC, ['a', 'b', 'c']);
+async function joinByHeartbeats(stored: StoredCluster) {
   const consumer = await join(stored, {
     api: 'ConsumerGroupHeartbeat',
     Group: 'consumer',
@@ -60,7 +58,13 @@ export async function write(stored: StoredCluster) {
     first: { ProcessID: 'process', Topology, ...NO_TASKS },
     isAssigned: ({ ActiveTasks }) => ActiveTasks?.length === 1,
   });
-  const members = [await joinClassic(stored), consumer, streams];
+  return [consumer, streams];
+}
+
+export async function write(stored: StoredCluster) {
+  await stored.createTopic(TOPIC);
+  await stored.produce(TOPIC, ['a', 'b', 'c']);
+  const members = [await joinClassic(stored), ...(stored.has('quorum') ? await joinByHeartbeats(stored) : [])];
   for (const member of [...members, { Group: 'deleted', Generation: -1 }]) await commit(stored, member, 1);
   await stored.request('DeleteGroups', 2, { Groups: ['deleted'] });
   return { members };
@@ -75,6 +79,7 @@ export async function check(stored: StoredCluster, { members }: Awaited<ReturnTy
   }
   equal((await stored.committed('deleted', TOPIC))[0], -1);
   equal((await stored.request('SyncGroup', 4, members[0]!)).MemberAssignment, noPartitions);
+  if (!stored.has('quorum')) return;
   const consumer = (await stored.request('ConsumerGroupDescribe', 1, { Groups: ['consumer'] })).Groups[0].Members[0]!;
   deepStrictEqual(consumer.Assignment.TopicPartitions[0]!.Partitions, [0]);
   const streams = (await stored.request('StreamsGroupDescribe', 0, { Groups: ['streams'] })).Groups[0].Members[0]!;

@@ -23,14 +23,15 @@ async function compactWith(stored: StoredCluster, rows: readonly BatchRecord[], 
 }
 
 export async function write(stored: StoredCluster) {
-  await stored.createTopic('codecs', { 'min.insync.replicas': '2' });
+  await stored.createTopic('codecs');
   await stored.produce('codecs', ['deleted']);
   for (const codec of CODECS)
     await stored.milena(`produce codecs -z ${codec} -k : -H codec:${codec}`, `key:${valueOf(codec)}`);
-  await stored.milena('topic delete-records codecs -p 0 --before-offset 1');
+  const Topics = [{ Topic: 'codecs', Partitions: [{ Partition: 0, Offset: 1 }] }];
+  await stored.request('DeleteRecords', 2, { TimeoutMillis: WITHIN_MS, Topics });
   await stored.createTopic('deleted');
   await stored.produce('deleted', ['deleted']);
-  await stored.milena('topic delete deleted');
+  await stored.request('DeleteTopics', 5, { TimeoutMillis: WITHIN_MS, TopicNames: ['deleted'] });
 
   await stored.createTopic('table', {
     'cleanup.policy': 'compact',
@@ -71,6 +72,6 @@ export async function check(stored: StoredCluster, { producerId }: Awaited<Retur
   deepStrictEqual(await stored.read('idempotent'), ['0 0', '1 1', '2 2']);
   const { ProducerID: next } = await stored.request('InitProducerID', 4, newProducer);
   expect(next > producerId, `producer id ${next} may have been issued before`);
-  const appendedMs = Number((await stored.read('idempotent', { format: '%T' })).at(-1));
-  expect(appendedMs < WRITTEN_MS + DAY_MS, "the broker ignores the case's clock, so the stored data will expire");
+  const appendedMs = Math.max(...(await stored.read('idempotent', { format: '%T' })).map(Number));
+  expect(appendedMs < WRITTEN_MS + DAY_MS, "a broker ignores the case's clock, so the stored data will expire");
 }

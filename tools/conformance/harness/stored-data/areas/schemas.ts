@@ -15,6 +15,11 @@ const SCHEMAS = Object.entries({
   'permanently-deleted': { schema: '"long"' },
 });
 
+const INVALID_RECORD = 87;
+
+/** A value of the first schema in Confluent's wire format. */
+const user = (name: string) => `\0\0\0\0\x01${String.fromCharCode(2 * name.length)}${name}`;
+
 async function call<Body = Record<string, unknown>>(
   { cluster }: StoredCluster,
   method: string,
@@ -33,7 +38,7 @@ export async function write(stored: StoredCluster) {
   await call(stored, 'PUT', '/config/order', { compatibility: 'FULL_TRANSITIVE' });
   await call(stored, 'PUT', '/mode/money', { mode: 'READONLY' });
   await stored.createTopic('validated', { 'confluent.value.schema.validation': 'true' });
-  await stored.milena('produce validated --value-subject validated-value', '{"name":"alice"}');
+  await stored.produce('validated', [user('alice')]);
 }
 
 /** Checks the registry alone, which a cluster that was restored from the backup has too. */
@@ -52,6 +57,7 @@ export async function checkRegistry(stored: StoredCluster) {
 
 export async function check(stored: StoredCluster) {
   await checkRegistry(stored);
-  await stored.milena('produce validated --value-subject validated-value', '{"name":"bob"}');
-  equal(await stored.milena('consume validated --exit'), '{"name":"alice"}\n{"name":"bob"}\n');
+  await stored.produce('validated', ['no schema id'], { error: INVALID_RECORD });
+  await stored.produce('validated', [user('bob')]);
+  equal((await stored.read('validated', { format: '%s' })).join('\n'), `${user('alice')}\n${user('bob')}`);
 }

@@ -6,6 +6,7 @@ import { WITHIN_MS, type StoredCluster } from '../stored-cluster.ts';
 
 const TOPIC = 'jobs';
 const MEMBER = { GroupID: 'workers', MemberID: 'AAAAAAAAAAAAAAAAAAAAAQ' };
+const GROUP = 32;
 const ACCEPT = 1;
 const RELEASE = 2;
 const REJECT = 3;
@@ -23,7 +24,7 @@ function acquire(stored: StoredCluster, TopicID: KmsgUuid) {
 export async function write(stored: StoredCluster) {
   const topicId = await stored.createTopic(TOPIC);
   await stored.produce(TOPIC, ['accepted', 'released', 'rejected', 'accepted']);
-  await stored.milena('config set group workers share.auto.offset.reset=earliest');
+  await stored.setConfigs({ ResourceType: GROUP, ResourceName: 'workers' }, { 'share.auto.offset.reset': 'earliest' });
   let beat = await stored.request('ShareGroupHeartbeat', 1, { ...MEMBER, SubscribedTopicNames: [TOPIC] });
   await until('an assignment', WITHIN_MS, async () => {
     if (beat.Assignment?.TopicPartitions?.length === 1) return true;

@@ -1,13 +1,15 @@
 // A tiered topic whose records are only in the store, a deleted tiered topic, and an encrypted backup with a compacted topic.
-import { deepStrictEqual, equal, match } from 'node:assert/strict';
+import { deepStrictEqual, equal } from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { newProducer } from '../../differential/kafka-protocol/producer-ids.ts';
 import { offsetOf } from '../../differential/kafka-protocol/topics.ts';
 import { until } from '../../process.ts';
-import { DAY_MS, newDirectory, startStoredCluster, WITHIN_MS, type StoredCluster } from '../stored-cluster.ts';
+import type { Capability } from '../archives.ts';
+import { DAY_MS, newDirectory, READ_MS, startStoredCluster, WITHIN_MS, type StoredCluster } from '../stored-cluster.ts';
 import { checkRegistry } from './schemas.ts';
+import { checkAccess } from './settings.ts';
 
 const TOPIC = 'tiered';
 const TIERED = { 'remote.storage.enable': 'true', 'local.retention.ms': '1', 'remote.upload.interval.ms': '100' };
@@ -41,7 +43,7 @@ export async function write(stored: StoredCluster) {
   await stored.createTopic(COMPACTED, { 'cleanup.policy': 'compact' });
   await stored.produce(COMPACTED, [{ key: 'key', value: 'value' }]);
   await stored.milena(`group reset-offsets archivists ${TOPIC} --to 3`);
-  await stored.milena('backup create --wait');
+  await stored.milena(stored.has('recoveryPoints') ? 'backup create --wait' : 'backup create');
 }
 
 export async function check(stored: StoredCluster) {
@@ -52,18 +54,17 @@ export async function check(stored: StoredCluster) {
 }
 
 /** Restores the backup in the directory `store` into a new cluster, and checks that cluster. */
-export async function checkRestore(store: string, startMs: number) {
+export async function checkRestore(store: string, capabilities: readonly Capability[]) {
   const data = newDirectory();
   mkdirSync(join(data, 'remote'));
   const set = [`remote.log.restore.url=${pathToFileURL(store)}`];
-  const restored = await startStoredCluster({ data, startMs, set, shims: 0 });
+  const restored = await startStoredCluster({ data, mode: 'kraft', capabilities, startMs: READ_MS, set });
   try {
-    await restored.milena('broker maintenance 2 --wait');
     await restored.milena('restore');
     deepStrictEqual(await restored.read(TOPIC), RECORDS);
-    deepStrictEqual(await restored.read(COMPACTED), ['0 value']);
+    deepStrictEqual(await restored.read(COMPACTED), restored.has('recoveryPoints') ? ['0 value'] : []);
     equal((await restored.committed('archivists', TOPIC))[0], 3);
-    for (const list of ['user list', 'acl list', 'quota list']) match(await restored.milena(list), /alice/);
+    await checkAccess(restored);
     await checkRegistry(restored);
   } finally {
     await restored.stop();

@@ -8,7 +8,7 @@ const TOPIC = 'transactions';
 const GROUP = 'transactional';
 const TRANSACTIONAL = 0x10;
 
-async function initProducer(stored: StoredCluster, TransactionalID: string) {
+export async function initProducer(stored: StoredCluster, TransactionalID: string) {
   const body = { ...newProducer, TransactionalID, TransactionTimeoutMillis: DAY_MS };
   const { ProducerID, ProducerEpoch } = await stored.request('InitProducerID', 4, body);
   return { TransactionalID, ProducerID, ProducerEpoch };
@@ -16,23 +16,36 @@ async function initProducer(stored: StoredCluster, TransactionalID: string) {
 
 type Producer = Awaited<ReturnType<typeof initProducer>>;
 
-function produceInTransaction(stored: StoredCluster, producer: Producer, value: string, baseSequence: number) {
+/** ZooKeeper mode has no transaction.version, so a producer there adds its partitions itself (KIP-890). */
+export async function produceInTransaction(
+  stored: StoredCluster,
+  producer: Producer,
+  { topic = TOPIC, value, baseSequence }: { topic?: string; value: string; baseSequence: number },
+) {
+  if (!stored.has('quorum'))
+    await stored.request('AddPartitionsToTxn', 3, { ...producer, Topics: [{ Topic: topic, Partitions: [0] }] });
   const { TransactionalID: transactionalId, ProducerID: producerId, ProducerEpoch: producerEpoch } = producer;
   const header = { attributes: TRANSACTIONAL, producerId, producerEpoch, baseSequence };
-  return stored.produce(TOPIC, [value], { ...header, transactionalId });
+  return stored.produce(topic, [value], { ...header, transactionalId });
 }
 
 /** Begins a transaction whose record and offset metadata are `name`. */
 async function begin(stored: StoredCluster, name: string) {
   const producer = await initProducer(stored, name);
-  const Offset = await produceInTransaction(stored, producer, name, 0);
+  const Offset = await produceInTransaction(stored, producer, { value: name, baseSequence: 0 });
   const Topics = [{ Topic: TOPIC, Partitions: [{ Partition: 0, Offset, LeaderEpoch: -1, Metadata: name }] }];
-  await stored.request('TxnOffsetCommit', 5, { ...producer, Group: GROUP, Generation: -1, Topics });
+  if (!stored.has('quorum')) await stored.request('AddOffsetsToTxn', 3, { ...producer, Group: GROUP });
+  await stored.request('TxnOffsetCommit', stored.has('quorum') ? 5 : 4, {
+    ...producer,
+    Group: GROUP,
+    Generation: -1,
+    Topics,
+  });
   return producer;
 }
 
-async function end(stored: StoredCluster, producer: Producer, Commit: boolean) {
-  await stored.request('EndTxn', 5, { ...producer, Commit });
+export async function end(stored: StoredCluster, producer: Producer, Commit: boolean) {
+  await stored.request('EndTxn', stored.has('quorum') ? 5 : 4, { ...producer, Commit });
   await until('the markers', WITHIN_MS, async () => {
     const described = await stored.request('DescribeTransactions', 0, { TransactionalIDs: [producer.TransactionalID] });
     return described.TransactionStates[0].State.startsWith('Complete');
@@ -57,7 +70,7 @@ export async function check(stored: StoredCluster, { committed, open }: Awaited<
   deepStrictEqual(await stored.read(TOPIC), ['0 committed']);
   deepStrictEqual(await stored.committed(GROUP, TOPIC), [0, 'committed']);
 
-  await produceInTransaction(stored, open, 'still open', 1);
+  await produceInTransaction(stored, open, { value: 'still open', baseSequence: 1 });
   await end(stored, open, true);
   deepStrictEqual(await stored.read(TOPIC), ['0 committed', '4 open', '5 behind the open one', '6 still open']);
   deepStrictEqual(await stored.committed(GROUP, TOPIC), [4, 'open']);
