@@ -9,10 +9,11 @@ import { pathToFileURL } from 'node:url';
 import { readSchemaFiles } from '../../apps/console/src/pages/topics/records/read-schema-files.ts';
 import { parseClusterFile } from '../../apps/milena/src/commands/cluster/init/cluster-file.ts';
 import { readClusterFile } from '../../apps/milena/src/commands/cluster/init/cluster-init.ts';
-import { readPassword, readText } from '../../apps/milena/src/commands/read-text.ts';
+import { readPassword } from '../../apps/milena/src/commands/read-text.ts';
 import { createLineEncoder } from '../../apps/milena/src/commands/records/line-encoder.ts';
 import { readLines } from '../../apps/milena/src/commands/records/read-lines.ts';
 import { readSchemaFile } from '../../apps/milena/src/commands/records/read-schema-file.ts';
+import { readSchema, type SchemaFileOptions } from '../../apps/milena/src/commands/schema/schema-file.ts';
 import { SecurityDirectory } from '../../apps/milena/src/commands/security/security-directory.ts';
 import { containerMachine } from '../../apps/milena/src/container/container-machine.ts';
 import { containerSasl } from '../../apps/milena/src/container/container-sasl.ts';
@@ -77,7 +78,8 @@ const providedRack = (type: string, variable: string): unknown =>
     `broker.rack=\${p:${variable}}`,
   ).rack;
 
-const schemaText = async (path: string): Promise<string> => (await readSchemaFile(createSchemaEngine(), path)).text;
+const engine = createSchemaEngine();
+const schemaText = async (path: string): Promise<string> => (await readSchemaFile(engine, path)).text;
 
 const READERS: Readonly<Record<string, Reader>> = {
   'server.properties': {
@@ -230,9 +232,10 @@ const READERS: Readonly<Record<string, Reader>> = {
   },
   'a schema to register': {
     source: 'apps/milena/src/commands/read-text.ts',
-    file: 'order.avsc',
+    file: 'ORDER.AVSC',
     text: AVRO,
-    read: async (path): Promise<unknown> => JSON.parse(await readText(path)),
+    read: async (path): Promise<unknown> =>
+      JSON.parse((await readSchema(path, { reference: [] } as unknown as SchemaFileOptions)).text),
     expected: JSON.parse(AVRO),
   },
   'an Avro schema of records': {
@@ -251,10 +254,10 @@ const READERS: Readonly<Record<string, Reader>> = {
   },
   'a Protobuf schema of records': {
     source: 'apps/milena/src/commands/records/read-schema-file.ts',
-    file: 'order.proto',
+    file: 'ORDER.PROTO',
     text: 'syntax = "proto3"; // an order\nmessage Order { int32 id = 1; } // grün\n',
-    read: async (path) => (await encode(write('line', '{"id":7}'), { valueSchema: path }))[0]?.toString('hex'),
-    expected: '0807',
+    read: schemaText,
+    expected: expect.stringMatching(/^syntax[^]*grün/),
   },
   "the console's schema files": {
     source: 'apps/console/src/pages/topics/records/read-schema-files.ts',

@@ -52,7 +52,7 @@ async function main(): Promise<void> {
   }
   const seed = (flags.seed === undefined ? {} : await readSeedFile(flags.seed)) as KafkaOptions;
   const dataDir = flags['data-dir'] ?? seed.dataDir;
-  const developmentDefaults = flags['kafka-defaults'] !== true && seed.developmentDefaults !== false;
+  const developmentDefaults = flags['kafka-defaults'] !== true && (seed.developmentDefaults ?? true);
   const port = Number(flags.port ?? seed.port ?? 9092);
   const registry = seed.schemaRegistry || flags['schema-registry'];
   const kafka = await startKafka({

@@ -52,7 +52,6 @@ const offsetsByPartition = withDefault(listOf(offsetOrNull), []);
 export async function startCluster(options: KafkaOptions): Promise<ServedCluster> {
   const { topics } = parseSeed(options);
   optional(text)(options.dataDir, 'dataDir');
-  optional(flag)(options.developmentDefaults, 'developmentDefaults');
   const chaosSeed = chaosSeedOf(options);
   const cluster = new Cluster(options);
   try {

@@ -16,6 +16,8 @@ const NOT_TEXT = new RegExp(
     'topics/[^/]*/(partitions|replicationFactor|messages/(partition|timestamp))',
   ].join('|')})$`,
 );
+/** Templates put every value in quotes. */
+const QUOTED_LITERAL = /^(0|[1-9]\d*|true|false)$/;
 const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
 
 /** A scalar that YAML reads as a number, a boolean or a date, with its text in the file. */
@@ -54,6 +56,7 @@ export async function readSeedFile(path: string): Promise<unknown> {
 /** Converts the option at `path`, which is its keys joined by slashes. A listed topic has the path of a named one. */
 function optionOf(given: unknown, path: string): unknown {
   if (given instanceof TypedScalar) return NOT_TEXT.test(path) ? given.value : given.source;
+  if (typeof given === 'string' && NOT_TEXT.test(path) && QUOTED_LITERAL.test(given)) return JSON.parse(given);
   if (given === null) return CONFIG_VALUE.test(path) ? '' : null;
   if (!Array.isArray(given) && !(given instanceof Map)) return given;
   if (CONTENT.test(path)) return jsonText(given);

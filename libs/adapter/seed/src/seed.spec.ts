@@ -28,6 +28,7 @@ describe('parseSeed', () => {
 
   it.each([
     [{ topic: [] }, 'did you mean topics?'],
+    [{ developmentDefaults: 'no' }, 'developmentDefaults must be true or false'],
     [{ topics: 'orders' }, 'topics must be an array'],
     [{ topics: [{ a: { partitions: 3 } }] }, 'a topic in a list must be a name, or an object such as'],
     [{ config: { num: { partitions: 3 } } }, 'num in config must be a single value'],
@@ -105,6 +106,11 @@ describe('readSeedFile', () => {
       topics: [{ name: '1.10' }, { name: '007', numPartitions: 3, messages }, { name: 'copy', numPartitions: 3 }],
       schemas: [{ body: JSON.stringify({ schema: '{"type":"long","default":9007199254740993}' }) }],
     });
+  });
+
+  it('reads a quoted number or boolean where an option needs one', async () => {
+    const seed = parseSeed(await read('{ brokers: "3", developmentDefaults: "false" }'));
+    expect(seed).toMatchObject({ brokers: 3, developmentDefaults: false });
   });
 
   it.each(['a: 1\na: 2', 'a: 1\nvalue: !urgent'])('names the line of the mistake in %j', (text) =>

@@ -38,7 +38,8 @@ export function parseSeed(options: unknown): Seed {
     ],
     'the cluster options',
   );
-  const { brokers, log = 'warn' } = options;
+  const { brokers, log = 'warn', developmentDefaults = true } = options;
+  if (typeof developmentDefaults !== 'boolean') throw new Error('developmentDefaults must be true or false');
   checkIntegerInRange('brokers', brokers, [1, BROKERS_MAX]);
   if (!['debug', 'info', 'warn', 'error'].some((level) => level === log))
     throw new Error('log must be debug, info, warn or error');
@@ -49,7 +50,7 @@ export function parseSeed(options: unknown): Seed {
     brokers,
     config: textsOf('config', options.config),
     env: textsOf('env', options.env),
-    developmentDefaults: options.developmentDefaults !== false,
+    developmentDefaults,
     packageOptions: PACKAGE_OPTIONS.filter((name) => options[name] !== undefined),
     securityOptions: SECURITY_OPTIONS.filter((name) => options[name] !== undefined && options[name] !== false),
   };

@@ -35,7 +35,7 @@ export function resolveSchemaFile(
   main: SchemaFile,
   find: (path: string, importer: SchemaFile) => SchemaFile | undefined,
 ): Result<ResolvedSchema> {
-  const type = TYPES[/\.(avsc|proto|json)$/.exec(main.path)?.[1] ?? ''];
+  const type = TYPES[/\.(avsc|proto|json)$/.exec(main.path.toLowerCase())?.[1] ?? ''];
   if (type === undefined) return failure('INVALID_REQUEST', 'the name of a schema file ends in .avsc, .proto or .json');
   const imports: SchemaImport[] = [];
   const seen = new Set<string>();

@@ -9,11 +9,15 @@ async function encode(options: Partial<EncoderOptions>, ...lines: string[]) {
 }
 
 describe('the line encoder', () => {
-  it.each(['b', ''])('stops at the line %j, which lacks the key separator', async (line) => {
-    expect(await encode({ keySeparator: ':' }, 'a:1:2', line, 'c:3')).toEqual({
+  it('stops at a line that lacks the key separator', async () => {
+    expect(await encode({ keySeparator: ':' }, 'a:1:2', 'b', 'c:3')).toEqual({
       records: [['a', '1:2']],
       failure: 'line 2: no key separator ":" found; this and later lines are not produced',
     });
+  });
+
+  it('skips a blank line, unless it has the key separator', async () => {
+    expect(await encode({ keySeparator: '\t' }, '\t', ' ', '')).toEqual({ records: [['', '']], failure: undefined });
   });
 
   it('skips and counts blank lines if it encodes', async () => {

@@ -36,15 +36,17 @@ export async function createLineEncoder(topic: string, options: EncoderOptions):
   if (keyEncoding !== undefined && options.keySeparator === undefined)
     throw new CommandFailure(2, 'to encode keys, pass --key-separator too');
   const valueEncoding = await encodingOf(engine, topic, options, 'value');
-  const isEncoded = keyEncoding !== undefined || valueEncoding !== undefined;
+  // A blank line has no key, and is no JSON value or integer, so skipping it loses nothing.
+  const skipsBlank = options.keySeparator !== undefined || valueEncoding !== undefined;
   let lineCount = 0;
   let hasWarned = false;
   return async (lines) => {
     const parts = lines
       .map((line) => ({ line, lineNumber: (lineCount += 1) }))
-      // A blank line is no JSON value and no integer, so skipping it loses nothing.
-      .filter(({ line }) => !isEncoded || !line.every((byte) => byte === SPACE || byte === TAB))
-      .map(({ line, lineNumber }) => ({ lineNumber, line, ...keyAndValue(line, options.keySeparator) }));
+      .map(({ line, lineNumber }) => ({ lineNumber, line, ...keyAndValue(line, options.keySeparator) }))
+      .filter(
+        ({ key, line }) => !skipsBlank || key !== undefined || line.some((byte) => byte !== SPACE && byte !== TAB),
+      );
     const keys = await encodeAll(
       engine,
       keyEncoding,

@@ -26,7 +26,7 @@ const TYPE_BY_EXTENSION = new Map<string, TypeName>([
 
 /** Reads a schema for a request. Throws a CommandFailure if the file is unreadable or its format is unknown. */
 export async function readSchema(file: string, options: SchemaFileOptions) {
-  const type = options.type ?? TYPE_BY_EXTENSION.get(extname(file));
+  const type = options.type ?? TYPE_BY_EXTENSION.get(extname(file).toLowerCase());
   if (type === undefined) throw new CommandFailure(2, `cannot derive the schema's format from '${file}'; pass --type`);
   return { type: SchemaType[type], text: await readText(file), references: parseReferences(options.reference) };
 }

@@ -45,7 +45,7 @@ export function SerdeFields({ part, choice, onChange }: SerdeFieldsProps): React
       {main && imports.length > 0 && (
         <Select label={`${part} schema`} options={paths} value={main.path} onChange={moveFirst} />
       )}
-      {main?.path.endsWith('.proto') && message}
+      {main?.path.toLowerCase().endsWith('.proto') && message}
     </div>
   );
 }
