@@ -25,6 +25,7 @@ const NOT_IMPORTED: Readonly<Record<string, RegExp>> = {
   'store the bytes or the key of a sample':
     /\/(producer-snapshots|log-flusher|log-segment|retain-records|snapshot-(store|writer)|(retrying|observed)-store|put-verified|write-segment|backup-writer|delete-expired|restore-topic|garbage-collector|store-(history|ownership))\.ts$/,
   'write what no node reads': /\/(quarantine|rewrite-segment|disk-reserve|recover-quorum|append-kafka-metadata)\.ts$/,
+  'add a znode that older versions ignore, as ZooKeeper mode has no feature levels': /\/legacy-key-hash-body\.ts$/,
   'write only names': /\/(retired-directories|restart-log|broker-proofs)\.ts$/,
 };
 
