@@ -9,6 +9,7 @@ import { verifyLoad, startLoad, type Load } from '../harness/clients/load.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import { expect, run as runCommand, until } from '../harness/process.ts';
 import { registryCalls } from '../harness/schema-registry.ts';
+import { ARCHIVES } from '../harness/stored-data/archives.ts';
 import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title =
@@ -19,7 +20,7 @@ export const timeoutMs = 1_800_000;
 export const covers = ['proto/', 'tools/release/'];
 
 /** The case fails if this revision cannot build archives: an upgrade that was not tested must not look like a pass. */
-const PREVIOUS = process.env.MILENA_UPGRADE_FROM ?? 'feece2296';
+const PREVIOUS = process.env.MILENA_UPGRADE_FROM ?? Object.keys(ARCHIVES).at(-1)!;
 const topic = 'upgrade';
 const partitions = 6;
 const WITHIN_MS = 120_000;
