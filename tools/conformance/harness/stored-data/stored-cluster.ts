@@ -95,8 +95,8 @@ async function untilNoBrokerIsRegistered(dev: Cluster) {
   const session = new ZookeeperSession(dev.ready.zookeeper);
   await session.begin({ timeoutMs: WITHIN_MS });
   await until('the sessions of killed brokers to expire', WITHIN_MS, async () => {
-    const { children = [] } = await session.request('getChildren', { path: `${CHROOT}/brokers/ids` });
-    return children.length === 0;
+    const { children } = await session.request('getChildren', { path: `${CHROOT}/brokers/ids` });
+    return (children ?? []).length === 0;
   });
   await session.request('closeSession');
 }
@@ -140,7 +140,7 @@ export class StoredCluster {
       ...parseProperties(CONFIG),
       'authorizer.class.name': this.has('zookeeperAcls') ? 'kafka.security.authorizer.AclAuthorizer' : '',
       'zookeeper.connect': this.#dev.ready.zookeeper + CHROOT,
-      // Whoever opens a killed cluster waits this long. A session that expires by mistake then would move leaders.
+      // A case waits this long for the sessions of a killed cluster. Its own sessions must outlast a slow machine.
       'zookeeper.session.timeout.ms': this.now() < READ_MS ? 6_000 : WITHIN_MS,
     };
     const properties = {

@@ -53,16 +53,17 @@ interface FieldsByApi {
   CreateTopics: { Topics: PerRequested<KmsgResult & { TopicID: KmsgUuid; Configs?: unknown }> };
   DeleteACLs: { Results: PerRequested<{ MatchingACLs: AclResource[] | null }> };
   DeleteRecords: ByPartition<{ LowWatermark: number }>;
-  DescribeACLs: { Resources: (AclResource & { ACLs: unknown[] })[] | null };
+  DescribeACLs: { Resources: (AclResource & { ACLs: { Principal: string }[] })[] | null };
   DescribeClientQuotas: {
     Entries: { Entity: { Type: string; Name: string | null }[]; Values: { Key: string; Value: number }[] }[] | null;
   };
   DescribeCluster: { ClusterID: string };
-  DescribeConfigs: { Resources: PerRequested<{ Configs: { Value: string | null }[] }> };
+  DescribeConfigs: { Resources: PerRequested<{ Configs: { Name: string; Value: string | null }[] }> };
   DescribeLogDirs: { Dirs: PerRequested<{ Dir: string; Topics: { Topic: string }[] }> };
   DescribeQuorum: ByPartition;
   DescribeShareGroupOffsets: { Groups: PerRequested<ByPartition<{ Lag: number }>> };
   DescribeTransactions: { TransactionStates: PerRequested<KmsgResult & { State: string }> };
+  DescribeUserSCRAMCredentials: { Results: { User: string }[] | null };
   EndTxn: Producer;
   Fetch: { SessionID: number } & ByPartition<{
     HighWatermark: number;
@@ -84,7 +85,7 @@ interface FieldsByApi {
       KmsgResult & {
         Topic: string;
         AuthorizedOperations: number;
-        Partitions: (KmsgResult & { Leader: number; ISR: number[]; Replicas: number[] })[];
+        Partitions: (KmsgResult & { Partition: number; Leader: number; ISR: number[]; Replicas: number[] })[];
       }
     >;
   };

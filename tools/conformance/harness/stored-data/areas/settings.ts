@@ -53,13 +53,15 @@ export async function write(stored: StoredCluster) {
 export async function listAcls(stored: StoredCluster) {
   const filter = { ResourceType: ANY, ResourcePatternType: ANY, Operation: ANY, PermissionType: ANY };
   const { Resources } = await stored.request('DescribeACLs', 3, filter);
-  return Resources.flatMap(({ ResourceName, ACLs }) => ACLs.map(({ Principal }) => `${Principal} ${ResourceName}`));
+  return (Resources ?? []).flatMap(({ ResourceName, ACLs }) =>
+    ACLs.map(({ Principal }) => `${Principal} ${ResourceName}`),
+  );
 }
 
 /** Returns the entity and the values of each quota. */
 export async function listQuotas(stored: StoredCluster) {
   const { Entries } = await stored.request('DescribeClientQuotas', 1, { Components: [] });
-  return Entries.map(
+  return (Entries ?? []).map(
     ({ Entity, Values }) => `${Entity.map(({ Name }) => Name).sort()} ${Values.map(({ Value }) => Value)}`,
   );
 }
@@ -69,7 +71,7 @@ export async function checkAccess(stored: StoredCluster) {
   const withoutMirrored = (lines: string[]) => lines.filter((line) => !line.includes('carol')).sort();
   const { Results } = await stored.request('DescribeUserSCRAMCredentials', 0, { Users: null });
   deepStrictEqual(
-    Results.map(({ User }) => User),
+    Results?.map(({ User }) => User),
     ['alice'],
   );
   deepStrictEqual(withoutMirrored(await listAcls(stored)), ['User:alice co', 'User:alice consumed']);
