@@ -220,7 +220,7 @@ export default tseslint.config(
         {
           patterns: [
             {
-              regex: '^(node:|@milena/(?!proto/admin/|model/(quantity|group-lag|json-tokens|untrusted-text)$))',
+              regex: '^(node:|@milena/(?!proto/admin/|model/(quantity|group-lag|json-tokens|text|untrusted-text)$))',
               message: 'Use the public admin API only.',
             },
           ],
