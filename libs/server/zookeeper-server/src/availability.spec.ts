@@ -13,6 +13,10 @@ describe('a shim without a quorum', () => {
     expect(await fixture.client().connect()).toBeUndefined();
     fixture.release();
     await fixture.time.advance(200);
+    // A new cluster commits its first leader before its feature levels.
+    expect(await fixture.client().connect()).toBeUndefined();
+    fixture.cluster.takeZnodes();
+    await fixture.time.advance(200);
     expect(await fixture.client().connect()).toMatchObject({ timeoutMs: 6_000 });
     expect(fixture.following).toEqual([true]);
   });

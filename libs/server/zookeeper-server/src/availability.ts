@@ -18,6 +18,8 @@ export interface TreeProgress {
   readonly lastZxid: number;
   /** Whether the tree was restored from this node's disk. */
   readonly isRestored: boolean;
+  /** Whether the tree has the cluster's first records. Without them, a session would be local and unable to write. */
+  readonly isBootstrapped: boolean;
 }
 
 /**
@@ -58,10 +60,14 @@ export class Availability {
     return this.#state;
   }
 
-  #next(isHealthy: boolean, noQuorumMs: number, { lastZxid, isRestored }: TreeProgress): AvailabilityState {
+  #next(
+    isHealthy: boolean,
+    noQuorumMs: number,
+    { lastZxid, isRestored, isBootstrapped }: TreeProgress,
+  ): AvailabilityState {
     if (this.#state === 'starting' || this.#state === 'lost') {
       const committed = this.log.leaderHighWatermark();
-      if (isHealthy && committed !== undefined && lastZxid >= committed) return 'following';
+      if (isHealthy && isBootstrapped && committed !== undefined && lastZxid >= committed) return 'following';
       return isRestored && noQuorumMs >= this.settings.tickMs ? 'lost' : this.#state;
     }
     if (isHealthy) return 'following';

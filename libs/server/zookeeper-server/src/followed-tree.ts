@@ -31,6 +31,7 @@ export class FollowedTree {
   readonly #follower: MetadataFollower;
   readonly #waiters = new ConditionWaiters();
   #takesZnodes = false;
+  #isBootstrapped = false;
   #isRestored = false;
   #sendingEvents: Promise<void> | undefined;
 
@@ -43,6 +44,7 @@ export class FollowedTree {
       snapshots: { metadataLog, triggers, logger: platform.logger },
       publish: (delta, image, batch, trace) => {
         this.#takesZnodes = image.featureLevel(ZNODES_FEATURE) > 0;
+        this.#isBootstrapped ||= image.features().length > 0;
         return this.#apply((onEvent) => this.tree.apply({ delta, image, change: changeOf(batch) }, onEvent), trace);
       },
       onCommittedLeaderChange: (change) => this.#applyLeaderChange(change),
@@ -58,6 +60,11 @@ export class FollowedTree {
   /** Whether the `znodes.version` feature is enabled, so that the log can hold znodes and sessions. */
   get takesZnodes(): boolean {
     return this.#takesZnodes;
+  }
+
+  /** Whether the first controller's feature levels have arrived. */
+  get isBootstrapped(): boolean {
+    return this.#isBootstrapped;
   }
 
   /** Whether the tree has all that was known to be committed before this node restarted. False on a new node. */

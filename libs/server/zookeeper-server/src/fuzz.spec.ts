@@ -9,6 +9,7 @@ const logins: SaslAuthentication = { isRequired: true, begin: () => () => Promis
 async function shim(): Promise<ShimFixture> {
   const fixture = new ShimFixture(undefined, {}, logins);
   fixture.cluster.leader(101);
+  fixture.cluster.append([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 30 }]);
   return fixture.start();
 }
 

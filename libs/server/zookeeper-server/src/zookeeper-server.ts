@@ -268,7 +268,9 @@ export class ZookeeperServer {
     const nowMs = clock.monotonicMs();
     const { state: before, isReadOnly: wasReadOnly } = this.#availability;
     const isRestored = this.#followed?.isRestored === true;
-    const state = this.#availability.check(nowMs, { lastZxid: this.#tree().lastZxid, isRestored });
+    const { lastZxid } = this.#tree();
+    const isBootstrapped = this.#followed?.isBootstrapped === true;
+    const state = this.#availability.check(nowMs, { lastZxid, isRestored, isBootstrapped });
     if (this.#availability.isReadOnly && !wasReadOnly) {
       // A handshake that waits for a controller would delay the read-only session that its client can have now.
       for (const client of this.#clients.all())
