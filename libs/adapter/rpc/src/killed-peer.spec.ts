@@ -8,8 +8,6 @@ import { BARE_SERVER } from './testing/bare-server';
 
 const METHOD = '/milena.test.v1.TestService/Stream';
 const host = '127.0.0.1';
-/** Less than the time in which keep-alive pings would detect the failure. */
-const AT_ONCE_MS = 4_000;
 
 /** A server, run as a child process, that accepts the stream and prints its port. */
 const SERVER = `
@@ -35,17 +33,17 @@ function run(script: string, ...argv: string[]): ChildProcess {
   return spawn(process.execPath, ['-e', script, ...argv], { cwd: __dirname, stdio: ['ignore', 'pipe', 'inherit'] });
 }
 
-/** Sends SIGKILL and resolves to the milliseconds until a condition holds. */
-async function killAndWait(child: ChildProcess, condition: () => boolean): Promise<number> {
-  const startMs = performance.now();
+async function killAndWait(child: ChildProcess, condition: () => boolean) {
   child.kill('SIGKILL');
   await waitUntil(condition);
-  return performance.now() - startMs;
 }
 
 describe('a peer that is killed', () => {
   const children: ChildProcess[] = [];
+  // No timer fires, so no keep-alive ping can be what detects the failure.
+  beforeEach(() => void jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick', 'performance', 'Date'] }));
   afterEach(() => {
+    jest.useRealTimers();
     for (const child of children.splice(0)) child.kill('SIGKILL');
   });
 
@@ -63,12 +61,11 @@ describe('a peer that is killed', () => {
     });
     stream.send(Buffer.from('hello'));
     await waitUntil(() => echoed === 1);
-    const tookMs = await killAndWait(child, () => closed.length === 1);
+    await killAndWait(child, () => closed.length === 1);
     expect(closed[0]?.reason).toBe('reset');
-    expect(tookMs).toBeLessThan(AT_ONCE_MS);
     // The sockets of a dying process close one after another, so its port may still listen briefly.
     await waitUntil(() => child.signalCode !== null);
-    expect(await channel.unary(METHOD, Buffer.alloc(0), { timeoutMs: AT_ONCE_MS })).toMatchObject({
+    expect(await channel.unary(METHOD, Buffer.alloc(0), { timeoutMs: 4_000 })).toMatchObject({
       error: { reason: 'refused' },
     });
     channel.close();
@@ -86,9 +83,8 @@ describe('a peer that is killed', () => {
     const child = run(CALLER, String(port));
     children.push(child);
     await waitUntil(() => received === 1);
-    const tookMs = await killAndWait(child, () => closed.length === 1);
+    await killAndWait(child, () => closed.length === 1);
     expect(closed[0]?.reason).toBe('reset');
-    expect(tookMs).toBeLessThan(AT_ONCE_MS);
     await server.stop();
   });
 });

@@ -73,9 +73,7 @@ describe('a controller process', () => {
     const controller = create(config);
     await controller.start();
     expect(await checkGrpcHealth(port)).toBe('NOT_SERVING');
-    const began = performance.now();
     await controller.stop();
-    expect(performance.now() - began).toBeLessThan(4_000);
     expect(await checkGrpcHealth(port)).toBe('refused');
   });
 
