@@ -29,7 +29,7 @@ jobs:
   full:
     needs: list-parts
     runs-on: ubuntu-24.04 # includes Maven
-    timeout-minutes: 160
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:

@@ -21,6 +21,6 @@ const core = cases.filter(({ tier }) => tier === 'core');
 const seconds = plannedSeconds(core, readDurations());
 if (seconds > CORE_SECONDS_MAX) {
   console.error(`The core conformance tier takes ${seconds} s, but its budget is ${CORE_SECONDS_MAX} s.`);
-  console.error('Record the durations of new cases (--record), or move a case to the tier `rotation`.');
+  console.error('Record the durations of new cases (--record), or move a case to the tier `affected`.');
   process.exitCode = 1;
 }

@@ -1,5 +1,4 @@
-// What CI derives from the commit under test: a number that selects seeds and cases, the paths that changed, and the
-// revision whose CPU cost it must not exceed.
+// What CI derives from the commit under test: the paths that changed, and the revision whose CPU cost it must not exceed.
 import { execFileSync, spawnSync } from 'node:child_process';
 
 const SECONDS_PER_DAY = 86_400;
@@ -9,14 +8,6 @@ const BASELINE_COMMIT = '32f2c1cb';
 const git = (...args: string[]) => execFileSync('git', args, { encoding: 'utf8', maxBuffer: 64 << 20 }).trim();
 /** For commands that look for a commit: the output is empty when there is none. */
 const findCommit = (...args: string[]) => spawnSync('git', args, { encoding: 'utf8' }).stdout.trim();
-
-/**
- * A number below 2^28 that differs from commit to commit. It comes from the hash of the commit's tree, so a commit
- * that is reworded, squashed or merged without a change of content gets the seeds and cases that its author ran.
- */
-export const commitNumber = () => Number.parseInt(git('rev-parse', 'HEAD^{tree}').slice(0, 7), 16);
-
-export const commitId = () => git('rev-parse', '--short=10', 'HEAD');
 
 /**
  * The files that differ between the working tree and a base commit. The base is `CI_BASE` if that is set, else the

@@ -8,36 +8,23 @@ const STEP_TIMEOUT_MS = 150 * 60_000;
 
 export interface Step {
   /** Words separated by spaces, without quoting. */
-  command: string | ((elapsedSeconds: number) => string);
+  command: string;
   /** Where the command writes its test counts: Jest's JSON, or JUnit XML. */
   report?: string;
-  /** Whether the step tests nothing, and only prepares the machine for the others. */
-  isSetup?: boolean;
-  /** Returns a command that runs only the named cases of a JUnit report. */
-  repeat?: (cases: string[]) => string;
-  onResult?: (result: StepResult) => void;
 }
 export interface Stage {
   name: string;
   steps: Step[];
   /** Whether a failed step ends the whole run. */
   failFast?: boolean;
+  /** The command that runs the stage again with the same seed. */
+  repeat?: string;
 }
 interface Counts {
   passed: number;
   failed: number;
   skipped: number;
 }
-export interface StepResult extends Counts {
-  command: string;
-  durationSeconds: number;
-  /** The names of the failed cases in a JUnit report. */
-  failedCases: string[];
-}
-
-/** Returns the command of a step that starts after `elapsedSeconds` of the run. */
-export const commandOf = ({ command }: Step, elapsedSeconds = 0) =>
-  typeof command === 'string' ? command : command(elapsedSeconds);
 
 /**
  * Runs the stages in order, then prints the time of each stage and step, and last `N passed, N failed, N skipped`.
@@ -50,24 +37,21 @@ export function runStages(stages: Stage[], print: (line: string) => void = conso
   const total = { passed: 0, failed: 0, skipped: 0 };
   const summary = [];
   let isAborted = false;
-  for (const { name, steps, failFast = false } of stages) {
+  for (const { name, steps, failFast = false, repeat } of stages) {
     const stageStart = elapsed();
     const rows = [];
-    for (const step of steps) {
+    // Printed first too, because a run that is killed prints no summary.
+    if (repeat !== undefined) print(`== ${name}, to repeat it: ${repeat}`);
+    for (const { command, report } of steps) {
       const stepStart = elapsed();
-      const command = commandOf(step, stepStart);
       if (!isAborted) print(`== ${name}: ${command}`);
-      const counts = isAborted ? { passed: 0, failed: 0, skipped: 1 } : runStep(command, step.report, print);
-      if (!isAborted) {
-        const durationSeconds = Math.round(elapsed() - stepStart);
-        step.onResult?.({ command, durationSeconds, ...counts, failedCases: readFailedCases(step.report) });
-      }
+      const counts = isAborted ? { passed: 0, failed: 0, skipped: 1 } : runStep(command, report, print);
       const outcome = isAborted ? 'not run' : counts.failed > 0 ? 'FAILED' : 'ok';
       rows.push(`${clock(elapsed() - stepStart)}    ${outcome.padEnd(7)} ${command}`);
       for (const key of ['passed', 'failed', 'skipped'] as const) total[key] += counts[key];
       if (failFast && counts.failed > 0) isAborted = true;
     }
-    summary.push(`${clock(elapsed() - stageStart)}  ${name}`, ...rows);
+    summary.push(`${clock(elapsed() - stageStart)}  ${repeat ?? name}`, ...rows);
   }
   for (const line of ['== summary (minutes:seconds)', ...summary, `${clock(elapsed())}  total`]) print(line);
   print(`${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped`);
@@ -97,15 +81,8 @@ type JestCounts = Record<
   number
 >;
 
-const readReport = (report = '') => (existsSync(report) ? readFileSync(report, 'utf8') : '');
-
-function readFailedCases(report: string | undefined): string[] {
-  const failures = readReport(report).matchAll(/<testcase [^>]* name="([^"]+)"[^>]*>\s*<failure/g);
-  return Array.from(failures, ([, name = '']) => name);
-}
-
 function readCounts(report: string): Counts | undefined {
-  const text = readReport(report);
+  const text = existsSync(report) ? readFileSync(report, 'utf8') : '';
   const junit = /<testsuite [^>]*tests="(\d+)" failures="(\d+)" skipped="(\d+)"/.exec(text);
   if (junit !== null) {
     const [, tests = 0, failed = 0, skipped = 0] = junit.map(Number);

@@ -1,20 +1,19 @@
 // What the CI gate and the full run consist of (docs/internals/testing.md).
 import { readDurations } from '../conformance/runner/durations.ts';
-import { commitNumber, lastRelease } from './commit.ts';
-import { commandOf, type Stage, type Step } from './run-stages.ts';
+import { lastRelease } from './commit.ts';
+import type { Stage, Step } from './run-stages.ts';
 
 /** Where the steps write their reports. */
 export const REPORTS = 'dist/ci';
 
-/** The gate may take 45 minutes. The rotation ends by this time, give or take the 10 % that it may overrun. */
-const GATE_SECONDS = 43.5 * 60;
-/** The rotation gets its minimum even if the gate is late, so that a slow machine still runs the changed cases. */
-const ROTATION_SECONDS = { min: 5 * 60, max: 11 * 60 };
+/** Recorded time of the conformance cases that the gate adds for a change. */
+const NEAREST_SECONDS = 180;
 /** Recorded time of the cases in one part of the full run; the rest of the hour is for installation and slow machines. */
 const SHARD_SECONDS = 30 * 60;
 /** A seed of the cluster profile takes about two CPU seconds on a slow machine, so a part takes 40 minutes there. */
 const CLUSTER_SEEDS_PER_PART = 2_500;
 const CLUSTER_PARTS = 4;
+const DETERMINISM_PARTS = 2;
 /** How many seeds of the other profiles the full run has, by part. */
 const SEED_COUNTS = {
   'simulation-metadata': { quorum: 2_000, controller: 1_000, zookeeper: 1_000 },
@@ -35,27 +34,13 @@ const SEED_COUNTS = {
 };
 const ALL_PROFILES = [...Object.values(SEED_COUNTS).flatMap((counts) => Object.keys(counts)), 'cluster'];
 
-const sim = (options: string) => ({ command: `npm run -s sim -- ${options}` });
-const slowSpecs = {
-  command: `npm run -s test:slow -- --json --outputFile=${REPORTS}/jest-slow.json`,
-  report: `${REPORTS}/jest-slow.json`,
-};
-const systemPackages = { command: 'bash tools/ci/install-system-packages.sh', isSetup: true };
-const fullRunPackages = { ...systemPackages, command: `${systemPackages.command} --full` };
+const sim = (options: string): Step => ({ command: `npm run -s sim -- ${options}` });
+const systemPackages: Step = { command: 'bash tools/ci/install-system-packages.sh' };
+const fullRunPackages: Step = { command: `${systemPackages.command} --full` };
 
-function conformance(name: string | number, options: (elapsedSeconds: number) => string): Step {
+function conformance(name: string | number, options: string): Step {
   const report = `${REPORTS}/conformance-${name}.xml`;
-  return {
-    command: (elapsed) => `npm run -s conformance -- ${options(elapsed)} --all-needs --junit ${report}`,
-    report,
-  };
-}
-
-/** One of `count` parts of all cases. */
-function conformanceShard(index: number, count: number, seed: number): Step {
-  const selecting = (selection: string) => conformance(index, () => `${selection} --seed ${seed}`);
-  const repeat = (cases: string[]) => commandOf(selecting(cases.map((name) => `--only ${name}`).join(' ')));
-  return { ...selecting(`--shard ${index}/${count}`), repeat };
+  return { command: `npm run -s conformance -- ${options} --all-needs --junit ${report}`, report };
 }
 
 const endurance = (name: string, options: string): Stage => ({
@@ -63,100 +48,80 @@ const endurance = (name: string, options: string): Stage => ({
   steps: [systemPackages, { command: `npm run -s endurance -- ${options}` }],
 });
 
-const quick: Stage = {
-  name: 'quick',
-  failFast: true,
-  steps: [
-    { command: 'npm run -s check' },
-    { command: 'npm run -s docs -- --build' },
-    { command: 'npm run -s audit -- --if-served' },
-    { command: 'npm test', report: `${REPORTS}/jest.json` },
-  ],
-};
+const numbered = (name: string, count: number, stepsOf: (index: number) => Step[]): Stage[] =>
+  Array.from({ length: count }, (_, index) => ({ name: `${name}-${index + 1}`, steps: stepsOf(index) }));
 
-export function gateStages(): Stage[] {
-  const from = `--from ${commitNumber()}`;
-  const rotationSeconds = (elapsed: number) =>
-    Math.floor(Math.max(ROTATION_SECONDS.min, Math.min(ROTATION_SECONDS.max, GATE_SECONDS - elapsed)));
-  return [
-    quick,
-    {
-      name: 'simulation',
-      steps: [
-        slowSpecs,
-        sim('--regressions'),
-        sim('--planted'),
-        sim(`--crash-points 24 ${from}`),
-        sim(`--determinism --seeds 1 ${from}`),
-        // The counts decide which seeds run, so a commit gets the same ones everywhere. --minutes is for slow machines.
-        sim(`--profile quorum --seeds 60 ${from} --minutes 1`),
-        sim(`--profile controller --seeds 30 ${from} --minutes 1`),
-        sim(`--profile zookeeper --seeds 25 ${from} --minutes 1`),
-        sim(`--profile zookeeper-mode --seeds 25 ${from} --minutes 1`),
-        sim(`--profile bit-rot --seeds 8 ${from} --minutes 1`),
-        sim(`--profile fencing --seeds 10 ${from} --minutes 1`),
-        sim(`--profile combined --seeds 6 ${from} --minutes 1`),
-        sim(`--profile kafka-client --seeds 10 ${from} --minutes 1`),
-        sim(`--profile schema-registry --seeds 10 ${from} --minutes 1`),
-        sim(`--profile tiered-storage --seeds 12 ${from} --minutes 1`),
-        sim(`--profile tiering-operator --seeds 15 ${from} --minutes 1`),
-        sim(`--profile backup --seeds 15 ${from} --minutes 1`),
-        sim(`--profile mirror --seeds 10 ${from} --minutes 1`),
-        sim(`--profile balancing --seeds 10 ${from} --minutes 1`),
-        sim(`--profile machines --seeds 4 ${from} --minutes 1`),
-        sim(`--profile migration --seeds 6 ${from} --minutes 1`),
-        sim(`--profile cluster --seeds 100 ${from} --minutes 2`),
-      ],
-    },
-    { name: 'core-conformance', steps: [systemPackages, conformance('core', () => '--tier core')] },
-    endurance('endurance', `--minutes 2 --seed ${commitNumber()}`),
-    {
-      name: 'other-conformance',
-      steps: [conformance('rotation', (elapsed) => `--tier rotation --seconds ${rotationSeconds(elapsed)}`)],
-    },
-  ];
-}
+/** The gate. Its seeds are constants, so that it cannot fail a change for an older bug that a new seed happens to find. */
+export const GATE_STAGES: Stage[] = [
+  {
+    name: 'quick',
+    failFast: true,
+    steps: [
+      systemPackages,
+      { command: 'npm run -s check' },
+      { command: 'npm run -s check:python' },
+      { command: 'npm run -s docs -- --build' },
+      { command: 'npm test', report: `${REPORTS}/jest.json` },
+    ],
+  },
+  { name: 'regression-seeds', steps: [sim('--regressions')] },
+  {
+    name: 'conformance',
+    steps: [
+      conformance('core', '--tier core --seed 1 --patient'),
+      conformance('nearest', `--nearest ${NEAREST_SECONDS} --seed 1 --patient`),
+    ],
+  },
+];
 
-/**
- * The parts of the full run, with `first` as their first seed. Each one runs alone on a clean clone. `endurance` takes two
- * hours, `simulation-determinism` 80 minutes, and the others about an hour or less on two cores.
- */
+/** The parts of the full run, with `first` as their first seed. Each runs alone on a clean clone, in an hour or less. */
 export function fullStages(first: number): Stage[] {
-  const profiles = (seedCounts: Record<string, number>) =>
-    Object.entries(seedCounts).map(([profile, seeds]) => sim(`--profile ${profile} --seeds ${seeds} --from ${first}`));
+  const seeds = (profile: string, count: number, from = first) =>
+    sim(`--profile ${profile} --seeds ${count} --from ${from}`);
   const { cases } = readDurations();
   const shards = Math.ceil(Object.values(cases).reduce((sum, seconds) => sum + seconds, 1) / SHARD_SECONDS);
-  return [
-    quick,
+  const slowReport = `${REPORTS}/jest-slow.json`;
+  const parts: Stage[] = [
+    // A new advisory concerns every commit alike, so it must not fail the gate of a change.
+    { name: 'audit', steps: [{ command: 'npm run -s audit -- --if-served' }] },
     {
-      name: 'simulation-faults',
-      steps: [slowSpecs, sim('--regressions'), sim('--planted'), sim('--crash-points 1')],
-    },
-    {
-      // A step for each profile lets an interrupted run continue. The first step mixes them, to find state that they share.
-      name: 'simulation-determinism',
-      steps: ['--seeds 3', ...ALL_PROFILES.map((profile) => `--profile ${profile}`)].map((selection) =>
-        sim(`--determinism ${selection} --from ${first}`),
-      ),
-    },
-    ...Object.entries(SEED_COUNTS).map(([name, seedCounts]) => ({ name, steps: profiles(seedCounts) })),
-    ...Array.from({ length: CLUSTER_PARTS }, (_, part) => ({
-      name: `simulation-cluster-${part + 1}`,
+      name: 'slow-specs',
       steps: [
-        sim(`--profile cluster --seeds ${CLUSTER_SEEDS_PER_PART} --from ${first + part * CLUSTER_SEEDS_PER_PART}`),
+        systemPackages,
+        { command: `npm run -s test:slow -- --json --outputFile=${slowReport}`, report: slowReport },
       ],
+    },
+    {
+      name: 'planted-bugs',
+      steps: [sim('--planted'), { command: 'node tools/runtime/exec.mjs tools/sim/run-patched-specs.ts' }],
+    },
+    { name: 'crash-points', steps: [sim('--crash-points 1')] },
+    { name: 'simulation-sample', steps: [sim(`--seeds 20 --from ${first}`)] },
+    ...Object.entries(SEED_COUNTS).map(([name, counts]) => ({
+      name,
+      steps: Object.entries(counts).map(([profile, count]) => seeds(profile, count)),
     })),
+    ...numbered('simulation-cluster', CLUSTER_PARTS, (index) => [
+      seeds('cluster', CLUSTER_SEEDS_PER_PART, first + index * CLUSTER_SEEDS_PER_PART),
+    ]),
+    ...numbered('determinism', DETERMINISM_PARTS, (index) =>
+      // The first step mixes the profiles, to find state that they share.
+      ['--seeds 3', ...ALL_PROFILES.map((profile) => `--profile ${profile}`)]
+        .filter((_, at) => at % DETERMINISM_PARTS === index)
+        .map((selection) => sim(`--determinism ${selection} --from ${first}`)),
+    ),
     // A schedule takes up to twice as long as planned, so --stop-after sets the length.
-    endurance('endurance', `--minutes 120 --stop-after 120 --seed ${first}`),
+    endurance('endurance', `--minutes 45 --stop-after 45 --seed ${first}`),
     endurance('endurance-high-throughput', `--minutes 30 --variant high-throughput --seed ${first}`),
     {
       name: 'cpu-cost',
       steps: [systemPackages, { command: `npm run -s bench -- cpu --against ${lastRelease()} --check` }],
     },
     { name: 'mutation', steps: [{ command: 'npm run -s mutate' }] },
-    ...Array.from({ length: shards }, (_, index) => ({
-      name: `conformance-${index + 1}`,
-      steps: [fullRunPackages, conformanceShard(index + 1, shards, first)],
-    })),
+    ...numbered('conformance', shards, (index) => [
+      fullRunPackages,
+      conformance(index + 1, `--shard ${index + 1}/${shards} --seed ${first}`),
+    ]),
   ];
+  return parts.map((part) => ({ ...part, repeat: `bash .ci/run full ${part.name} --seed ${first}` }));
 }

@@ -4,14 +4,14 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildIfChanged } from '../build/if-changed.ts';
-import { changedPaths, commitNumber } from '../ci/commit.ts';
+import { changedPaths } from '../ci/commit.ts';
 import { unmet, unsupported } from './harness/prerequisites.ts';
 import { distancesFromChange } from './runner/distances-from-change.ts';
 import { readDurations, writeDurations } from './runner/durations.ts';
 import { findCases, TIERS, type Case } from './runner/find-cases.ts';
 import { junitReport, type CaseResult } from './runner/junit-report.ts';
 import { abortCases, runCase } from './runner/run-case.ts';
-import { expectedSeconds, plannedSeconds, selectRotation, selectShard } from './runner/select-cases.ts';
+import { plannedSeconds, selectNearest, selectShard } from './runner/select-cases.ts';
 
 const USAGE = `Usage: npm run conformance -- [options]
 
@@ -21,18 +21,16 @@ Runs every case, or those that the options select.
   --only TEXT      cases whose name contains TEXT; may be repeated
   --tier TIER      cases of one tier: ${TIERS.join(', ')}
   --shard I/N      part I of N parts of about equal duration
-  --seconds N      as many cases as fit into N seconds: those closest to the change, then a rotation by commit
+  --nearest N      the cases nearest to the change, as many as their recorded times fit into N seconds
   --rounds N       the long version of the cases that have one, without a timeout
   --seed N         repeat the random choices of an earlier run; a failure prints its seed
+  --patient        extend the deadlines of the cases, so that a slow machine gives the same verdict
   --all-needs      fail a case whose prerequisites cannot be installed, instead of skipping it;
                    a case that the machine's kernel cannot run is still skipped
   --junit FILE     write a JUnit XML report
   --record         write the durations of the cases that pass to tools/conformance/durations.json
 
 Example: npm run conformance -- --only groups/`;
-
-/** A plan that fills --seconds exactly must not lose its last case to a little noise. */
-const OVERRUN_MAX = 1.1;
 
 const durations = readDurations();
 const options = readOptions();
@@ -52,9 +50,10 @@ function readOptions() {
         only: { type: 'string', multiple: true },
         tier: { type: 'string' },
         shard: { type: 'string', default: '1/1' },
-        seconds: { type: 'string' },
+        nearest: { type: 'string' },
         rounds: { type: 'string' },
         seed: { type: 'string' },
+        patient: { type: 'boolean' },
         'all-needs': { type: 'boolean' },
         junit: { type: 'string' },
         record: { type: 'boolean' },
@@ -65,10 +64,10 @@ function readOptions() {
     if (values.tier !== undefined && !TIERS.includes(values.tier))
       throw new Error(`--tier must be one of ${TIERS.join(', ')}, but is ${values.tier}`);
     if (values.record && values.rounds !== undefined) throw new Error('--record cannot be combined with --rounds');
-    const seconds = integer('seconds', values.seconds, 0);
+    const nearest = integer('nearest', values.nearest, 0);
     const rounds = integer('rounds', values.rounds, 1);
     const seed = integer('seed', values.seed, 0) ?? randomInt(2 ** 31);
-    return { ...values, shard: { index, count }, seconds, rounds, seed };
+    return { ...values, shard: { index, count }, nearest, rounds, seed };
   } catch (error) {
     exitWithUsageError(error instanceof Error ? error.message : error);
   }
@@ -81,7 +80,7 @@ function integer(name: string, text: string | undefined, min: number) {
 }
 
 async function select(all: Case[]) {
-  const { only = [''], tier, shard, seconds } = options;
+  const { only = [''], tier, shard, nearest } = options;
   const unknown = only.find((text) => !all.some(({ name }) => name.includes(text)));
   if (unknown !== undefined) exitWithUsageError(`no case has "${unknown}" in its name; --list shows the names`);
   const matching = all.filter(
@@ -89,12 +88,11 @@ async function select(all: Case[]) {
   );
   if (matching.length === 0) exitWithUsageError(`no case matches both --only and --tier ${tier}`);
   const cases = selectShard(matching, { ...shard, durations });
-  if (seconds === undefined) return { selected: cases, omitted: [] };
+  if (nearest === undefined) return { selected: cases, omitted: [] };
   // The gate runs the core tier first, which installs its prerequisites.
   const installed = all.filter((each) => each.tier === 'core').flatMap(({ needs }) => needs);
   const distances = await distancesFromChange(cases, changedPaths());
-  const seed = commitNumber();
-  return selectRotation(cases, { distances, seed, budgetSeconds: seconds, durations, installed });
+  return selectNearest(cases, { distances, budgetSeconds: nearest, durations, installed });
 }
 
 function list(cases: Case[]) {
@@ -145,8 +143,6 @@ async function runLane(cases: Case[]) {
     const missing = await unmet(each.needs);
     if (missing !== undefined) {
       report({ name, outcome: options['all-needs'] ? 'failed' : 'skipped', seconds: 0, reason: missing });
-    } else if (process.uptime() + expectedSeconds(each, durations) > (options.seconds ?? Infinity) * OVERRUN_MAX) {
-      report({ name, outcome: 'skipped', seconds: 0, reason: 'earlier cases took longer than their recorded time' });
     } else {
       const { seconds, notes, error } = await runCase(each, options);
       if (error === undefined) report({ name, outcome: 'passed', seconds, notes });
@@ -174,8 +170,8 @@ async function main() {
   const { quiet = [], busy = [], alone = [] } = Object.groupBy(runnable, ({ lane }) => lane);
   await runLane(alone);
   await Promise.all([runLane(quiet), runLane(busy)]);
-  for (const { name } of omitted)
-    report({ name, outcome: 'skipped', seconds: 0, reason: 'it tests what changed, but no time is left' });
+  if (omitted.length > 0)
+    console.log(`Not run, but also near the change: ${omitted.map(({ name }) => name).join(', ')}`);
   if (options.record) recordDurations(all);
   if (options.junit !== undefined) {
     mkdirSync(dirname(options.junit), { recursive: true });

@@ -27,7 +27,7 @@ import { deniedConnections } from '../conformance/harness/hosts/network.ts';
 import { clock } from './report/chart.ts';
 import { reportPage } from './report/report-page.ts';
 import { runStep, waitForClients, type Period, type Run } from './run-step.ts';
-import type { IsolatedOptions, IsolatedResult } from './run.ts';
+import type { IsolatedOptions } from './run.ts';
 import { plannedMinutesOf, type Step } from './schedule.ts';
 import { RECOVERY_TIMEOUT_MS, sleepSeconds, waitFor } from './wait-for.ts';
 
@@ -185,7 +185,6 @@ function conclude(clusterFindings: Finding[]) {
   const page = join(out, 'report.html');
   const { command } = options;
   writeFileSync(page, reportPage({ systemName: system.name, command, findings, figures, pauses, history, timeline }));
-  writeFileSync(options.resultFile, JSON.stringify({ figures, findings } satisfies IsolatedResult));
   for (const [label, value] of Object.entries(figures)) console.log(`${label}: ${value}`);
   for (const { message } of findings) console.log(`FAILED: ${message}`);
   console.log(`${findings.length === 0 ? 'Passed' : 'Failed'}. Report: ${page}\nTo repeat the schedule: ${command}`);

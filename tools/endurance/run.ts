@@ -2,22 +2,17 @@
 // (docs/internals/endurance.md).
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { SERVICES } from '../build/services.ts';
-import { beginLongRun } from '../ci/long-runs.ts';
 import { buildArchives, unpackArchives, type Release } from '../conformance/harness/archives.ts';
 import { root } from '../conformance/harness/cluster.ts';
 import { messageOf } from '../conformance/harness/message-of.ts';
 import { temporaryDirectory } from '../conformance/harness/temporary-directory.ts';
-import type { Finding } from './checks/finding.ts';
 import { VARIANTS } from './clients/workload.ts';
 import { installPrerequisites } from './prerequisites.ts';
 import { describeEvent, EVENT_KINDS, isKind, planSchedule, type Step } from './schedule.ts';
-
-/** The result of a run of at least this planned length is recorded, however early it fails. The gate plans less. */
-const LONG_RUN_MINUTES = 10;
 
 const USAGE = `Usage: npm run endurance -- [options]
 
@@ -35,7 +30,6 @@ Runs real clients against a secured cluster while faults happen, and checks thei
 
 Kinds of event: ${EVENT_KINDS.join(', ')}
 
-A run of ${LONG_RUN_MINUTES} minutes or more appends its result to docs/internals/long-runs.ndjson.
 Exit code: 0 if all checks pass, 1 if one fails, 2 if the test cannot run.
 Example: npm run endurance -- --minutes 10 --seed 1`;
 
@@ -108,13 +102,6 @@ export interface IsolatedOptions {
   out: string;
   /** Repeats the schedule. */
   command: string;
-  /** Receives the `IsolatedResult`, unless the run crashes. */
-  resultFile: string;
-}
-
-export interface IsolatedResult {
-  figures: Record<string, string | number>;
-  findings: Finding[];
 }
 
 /** Runs the schedule in namespaces of its own, and returns the exit code. */
@@ -135,10 +122,7 @@ async function runIsolated(
     ...(archives === undefined ? [] : [`--archives ${archives}`]),
   ].join(' ');
   console.log(command);
-  const isLong = Math.min(minutes, stopAfterMinutes ?? minutes) >= LONG_RUN_MINUTES;
-  const record = isLong ? beginLongRun(root, { test: 'endurance', variant, seed, command }) : undefined;
   const release = await prepareRelease(archives, directory);
-  const resultFile = join(directory, 'result.json');
   const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child=SIGTERM', '--mount-proc'];
   const script = [
     process.execPath,
@@ -155,21 +139,13 @@ async function runIsolated(
     directory,
     out,
     command,
-    resultFile,
   } satisfies IsolatedOptions);
   const env = { ...process.env, TMPDIR: directory };
   const child = spawn('unshare', [...namespaces, ...script, argument], { stdio: 'inherit', env });
   // Ctrl-C reaches the run itself, which writes its report. unshare ignores SIGTERM, and passes on its own death.
-  let failure: 'failed' | 'interrupted' = 'failed';
-  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => (failure = 'interrupted'));
+  process.on('SIGINT', () => {});
   process.on('SIGTERM', () => child.kill('SIGKILL'));
   const [code]: (number | null)[] = await once(child, 'exit');
-  if (record !== undefined) {
-    const { figures, findings }: IsolatedResult = existsSync(resultFile)
-      ? JSON.parse(readFileSync(resultFile, 'utf8'))
-      : { figures: {}, findings: [{ message: 'the run ended without a report' }] };
-    console.log(record({ verdict: code === 0 ? 'passed' : failure, figures, finding: findings[0]?.message }));
-  }
   return code ?? 1;
 }
 

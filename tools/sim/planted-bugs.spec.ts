@@ -1,5 +1,3 @@
-import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
 import { applyPatches, locate } from './apply-patches.ts';
 import { BALANCING_BUGS } from './patches/balancing.ts';
 import { BROKER_BUGS } from './patches/broker.ts';
@@ -41,12 +39,4 @@ it('gives each planted bug a unique name and a test that must catch it', () => {
   expect(bugs.filter(({ profile, randomRunsFrom, spec }) => (profile ?? randomRunsFrom ?? spec) === undefined)).toEqual(
     [],
   );
-});
-
-it("catches planted bugs with Raft's random runs and with specs", () => {
-  const script = join(__dirname, 'run-patched-specs.ts');
-  const { status, stdout, stderr } = spawnSync(process.execPath, [script], { encoding: 'utf8' });
-  const escaped = stdout.split('\n').filter((line) => line.endsWith('ESCAPED'));
-  expect({ status, escaped, stderr }).toMatchObject({ status: 0, escaped: [] });
-  expect(stdout).toContain('(random runs): seed ');
 });

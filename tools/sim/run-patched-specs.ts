@@ -1,5 +1,5 @@
 // Proves that Raft's random runs and some specs can fail: plants each bug that has `randomRunsFrom` or `spec`
-// (patches/README.md) and prints what caught it. Exit code 1 when a bug escaped. planted-bugs.spec.ts runs this script.
+// (patches/README.md) and prints what caught it. Exit code 1 when a bug escaped.
 import { rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

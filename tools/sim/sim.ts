@@ -2,7 +2,6 @@
 //   --seeds N        N seeds of each profile (default 100)
 //   --from N         the first of them (1)
 //   --regressions    the seeds and scenarios of regressions.json, each of which once found a bug
-//   --minutes N      no seed begins later than that: a slow machine plays fewer of them, and a fifth at least
 //   --seed N         this one alone; when it fails, what its nodes logged is printed
 //   --profile NAME   quorum, controller, zookeeper, cluster, bit-rot, fencing, combined, kafka-client, schema-registry,
 //                    tiered-storage, tiering-operator, backup, mirror, balancing, machines, zookeeper-mode or migration alone
@@ -20,7 +19,6 @@
 //                    violates an invariant, what the nodes logged is printed
 //   --workers N      processes to use (2)
 //   --log LEVEL      with --seed or --crash: print what nodes log from this level on (debug, info, warn, error), failing or not
-// A run of 1000 fresh seeds or more appends its result to docs/internals/long-runs.ndjson.
 // Prints each seed that fails with the commands that play it again and shrink it. Exit code 1 when anything failed.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -30,7 +28,6 @@ import { performance } from 'node:perf_hooks';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { Scenario, SeedReport, Violation } from '@milena/simulation';
-import { beginLongRun } from '../ci/long-runs.ts';
 import { bundleSimulation } from './bundle-simulation.ts';
 import { checkDeterminism } from './determinism.ts';
 import { PATCHED_BUGS, patchPlugin } from './patched-sources.ts';
@@ -46,10 +43,6 @@ const bundle = join(directory, 'simulation.cjs');
 const library = join(root, 'libs', 'harness', 'simulation');
 /** Seeds that a scenario with a planted bug may try, because its random choices change with the code. */
 const LUCKS = 10;
-/** The minimum share of its seeds that a run executes, even after the time limit. */
-const SHARE_PLAYED_MIN = 0.2;
-/** The result of a run of at least this many fresh seeds is recorded. The gate runs at most 100 at a time. */
-const LONG_RUN_SEEDS = 1_000;
 const CRASH_MODES = ['keep', 'lose-unsynced', 'tear'] as const;
 const WRITE_MODES = ['queued', 'inline'] as const;
 
@@ -68,7 +61,6 @@ function readFlags() {
       options: {
         seeds: { type: 'string' },
         from: { type: 'string', default: '1' },
-        minutes: { type: 'string' },
         seed: { type: 'string' },
         profile: { type: 'string' },
         writes: { type: 'string' },
@@ -182,17 +174,11 @@ async function runScripted(scripted: Regression[]) {
   return caught.size === scripted.length;
 }
 
-async function runSeeds(
-  tasks: SeedTask[],
-  rareStates: Simulation['RARE_STATES'],
-  record?: ReturnType<typeof beginLongRun>,
-) {
+async function runSeeds(tasks: SeedTask[], rareStates: Simulation['RARE_STATES']) {
   const started = performance.now();
-  const endsAt = flags.minutes === undefined ? Infinity : started + whole('minutes') * 60_000;
   const reach = new Reach(rareStates);
   const totals = { seeds: 0, simulatedMs: 0, acknowledged: 0, bitFlips: 0, violations: 0 };
   const blockingReads = new Set<string>();
-  let finding: string | undefined;
   const take = (task: SeedTask, report: ReportOf<SeedTask>) => {
     totals.seeds += 1;
     totals.simulatedMs += report.simulatedMs;
@@ -202,12 +188,10 @@ async function runSeeds(
     for (const site of report.blockingReads) blockingReads.add(site);
     if (report.violation === undefined) return;
     totals.violations += 1;
-    finding ??= `${task.profile} seed ${task.seed}: ${report.violation.invariant}`;
     printFailure(task, report.violation);
     for (const line of report.log ?? []) console.log(`    ${line}`);
   };
-  await runAll(tasks, take, () => performance.now() < endsAt || totals.seeds < tasks.length * SHARE_PLAYED_MIN);
-  if (totals.seeds < tasks.length) console.log(`the time was over after ${totals.seeds} of ${tasks.length} seeds`);
+  await runAll(tasks, take);
   const seconds = (performance.now() - started) / 1000;
   const isAllReached = reach.report();
   for (const site of [...blockingReads].sort()) console.log(`blocking read: ${site}`);
@@ -217,11 +201,7 @@ async function runSeeds(
     `${totals.seeds} seeds, ${totals.acknowledged} writes acknowledged, ${speed} simulated seconds per second, ` +
       `${totals.violations} violations`,
   );
-  if (!isAllReached) finding ??= 'no seed reached one of the faults or rare states';
-  const figures = { ...totals, simulatedMs: Math.round(totals.simulatedMs) };
-  if (record !== undefined)
-    console.log(record({ verdict: finding === undefined ? 'passed' : 'failed', figures, finding }));
-  return finding === undefined;
+  return totals.violations === 0 && isAllReached;
 }
 
 /**
@@ -391,11 +371,7 @@ async function main() {
   const one = () => kindsToRun(bugs, profiles).map((kind) => ({ ...kind, seed: whole('seed'), ...log }));
   if (flags.seed !== undefined) return (await runSeeds(one(), RARE_STATES)) ? 0 : 1;
   if (flags.regressions) return (await runRegressions(profiles, RARE_STATES)) ? 0 : 1;
-  const tasks = seedsToRun(profiles);
-  const command = ['npm run sim --', ...process.argv.slice(2)].join(' ');
-  const run = { test: 'simulation', variant: flags.profile ?? 'all profiles', seed: whole('from'), command } as const;
-  const record = tasks.length >= LONG_RUN_SEEDS ? beginLongRun(root, run) : undefined;
-  return (await runSeeds(tasks, RARE_STATES, record)) ? 0 : 1;
+  return (await runSeeds(seedsToRun(profiles), RARE_STATES)) ? 0 : 1;
 }
 
 mkdirSync(directory, { recursive: true });

@@ -13,7 +13,7 @@ export const title =
   "milena cluster health reports risks, and rejected writes by the brokers' min.insync.replicas under their cause";
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 400_000;
 
 const cli = (...args: string[]) => runMilena(args, { anyExit: true, timeoutMs: 60_000 });

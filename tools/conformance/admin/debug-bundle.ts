@@ -15,7 +15,7 @@ import { temporaryDirectory } from '../harness/temporary-directory.ts';
 export const title =
   'a debug bundle has every node, lists those that are down, and has no secret, record or znode data';
 export const needs = ['python'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 const PLANTED = 'planted-91c4';

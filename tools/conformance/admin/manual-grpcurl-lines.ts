@@ -8,7 +8,7 @@ import { expect } from '../harness/process.ts';
 
 export const title = 'the admin API page has a grpcurl command for every method, and each of its commands succeeds';
 export const needs = ['kcat', 'grpcurl'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 600_000;
 export const covers = ['docs/operate/admin-api.md', 'proto/milena/admin/', 'tools/conformance/harness/admin-api-page/'];
 

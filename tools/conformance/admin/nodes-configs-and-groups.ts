@@ -9,7 +9,7 @@ import { expect, until } from '../harness/process.ts';
 
 export const title = 'the gateway reaches nodes of every role, and manages configs, sizes and the lag of share groups';
 export const needs = ['kcat', 'kafkaTools'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 400_000;
 
 const same = (actual: unknown, expected: unknown, what: string) =>

@@ -11,7 +11,7 @@ import { expect, run as execute, until } from '../harness/process.ts';
 
 export const title = 'the restart check, a rolling restart, maintenance mode and decommissioning work by machine';
 export const needs = ['kcat'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 480_000;
 
 const withinMs = 120_000;

@@ -11,7 +11,7 @@ import { expect, until } from '../harness/process.ts';
 export const title =
   "Kafka's tools reassign partitions, elect leaders and change features under load, and no record is lost";
 export const needs = ['kcat', 'python', 'kafkaTools'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 

@@ -12,7 +12,7 @@ export const title =
   'no partition gets two replicas on one machine, also while a machine is down, and a balance repairs a manual assignment';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured', 'milena-zookeeper'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 400_000;
 
 const BOUND_MS = 120_000;

@@ -8,7 +8,7 @@ export const title =
   'a reassignment completes while a replica that stays is down, and partitions can be added during a reassignment';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 const topic = 'moving';

@@ -12,7 +12,7 @@ import { expect, run as runProgram, until } from '../harness/process.ts';
 export const title = 'RecordService and kcat read what the other wrote, and a tail survives the loss of a leader';
 export const needs = ['kcat', 'grpcurl'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 const topic = 'orders';

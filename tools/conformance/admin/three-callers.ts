@@ -10,7 +10,7 @@ import { expect, until } from '../harness/process.ts';
 export const title =
   'grpcurl, buf curl and JSON over HTTP get the same results, pages and error details from the admin API';
 export const needs = ['kcat', 'python', 'grpcurl'];
-export const tier = 'rotation';
+export const tier = 'full';
 export const timeoutMs = 420_000;
 export const covers = ['proto/milena/admin/'];
 

@@ -9,7 +9,7 @@ import { expect, until, withDetails } from '../harness/process.ts';
 export const title =
   'kcat, milena, grpcurl and zkCli agree on brokers, topics, leaders and ISR, also with a broker down';
 export const needs = ['kcat', 'grpcurl', 'zookeeperTools'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 export const isQuiet = true;
 

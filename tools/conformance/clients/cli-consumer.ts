@@ -11,7 +11,7 @@ import { kafkajsSecurity } from '../harness/secured/client-security.ts';
 export const title = '`milena consume` prints every record that it can reach while brokers hang, die and return';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 /** Every order of three brokers, so that the two partitions of a dead leader move to different brokers. */

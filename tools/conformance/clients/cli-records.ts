@@ -5,7 +5,7 @@ export const title =
   '`milena produce` and `milena consume` agree with librdkafka and kafkajs on records and partitions';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 export async function run(_note: Note, { startCluster }: CaseContext) {

@@ -2,7 +2,7 @@ import { runOnDevCluster } from '../harness/dev-cluster-pages.ts';
 
 export const title = 'the commands of the pages on concepts run as written, and print what the pages show';
 export const needs = [];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 200_000;
 
 export async function run() {

@@ -9,7 +9,7 @@ import { expect, until } from '../harness/process.ts';
 export const title = 'idempotent producers of Java and librdkafka keep writing after a partition has lost their state';
 export const needs = ['python', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 const client = (name: string) => join(import.meta.dirname, '../harness/clients', name);

@@ -9,7 +9,7 @@ import { makeSecurityDirectory } from '../harness/secured/security-directory.ts'
 export const title =
   "a user signs in to the web console with Kafka credentials, and sees only what the user's ACLs allow";
 export const needs = ['chromium'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 const PASSWORD = 'a password of alice';

@@ -12,7 +12,7 @@ import { expect } from '../harness/process.ts';
 export const title = 'the web console discards corrupt records that no replica has, after a preview and a confirmation';
 export const needs = ['chromium', 'kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 export async function run(note: Note, { startCluster }: CaseContext) {

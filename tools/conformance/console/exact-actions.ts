@@ -11,7 +11,7 @@ export const title =
 export const needs = ['chromium'];
 export const clusterKinds = ['quorum', 'secured'];
 export const gateClusterKinds = ['quorum'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 /** More than the browser holds, and more than a page of the admin API. */

@@ -14,7 +14,7 @@ import { until } from '../harness/process.ts';
 export const title = 'the web console shows the members and lag of consumer, share and streams groups, and resets them';
 export const needs = ['chromium', 'kcat', 'kafkaTools', 'kafkaStreams'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 400_000;
 
 /** The Kafka Streams application derives the names of its topics from its id, which is also its group id. */

@@ -8,7 +8,7 @@ import { expect } from '../harness/process.ts';
 export const title = "the console checks, drains and decommissions all brokers of a machine from the machine's page";
 export const needs = ['chromium'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 const MACHINES = { 1: 'host-a', 2: 'host-a', 3: 'host-b', 4: 'host-c' };

@@ -9,7 +9,7 @@ import { startMilenaSource } from '../harness/mirror/milena-source.ts';
 export const title =
   'the web console shows a link and a stopped partition, and pauses, truncates, promotes, fails over and deletes';
 export const needs = ['chromium', 'kcat'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 export async function run(_note: Note, { startCluster }: CaseContext) {

@@ -12,7 +12,7 @@ import { expect } from '../harness/process.ts';
 
 export const title = 'the web console works below a path prefix, on a read-only gateway, and without a quorum';
 export const needs = ['chromium'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 400_000;
 
 const PREFIX = '/tools/kafka/';

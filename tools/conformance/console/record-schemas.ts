@@ -10,7 +10,7 @@ import { registryCalls } from '../harness/schema-registry.ts';
 export const title = 'the web console encodes, decodes, searches and exports records by subject and by schema file';
 export const needs = ['chromium'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const SCHEMAS = join(import.meta.dirname, '..', 'harness', 'serializers', 'schemas');

@@ -11,7 +11,7 @@ export const title =
   'the web console creates a tiered topic, shows its remote log, and names a store that denies access';
 export const needs = ['chromium', 'kcat', 'seaweedfs'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 export async function run(_note: Note, { startCluster }: CaseContext) {

@@ -7,7 +7,7 @@ import { expect, until } from '../harness/process.ts';
 
 export const title = 'the CLI finds its cluster in a profile, and describes and changes the quorum through a broker';
 export const needs = [];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 /** The part of a quorum description that does not change with time. */

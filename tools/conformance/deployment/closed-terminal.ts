@@ -8,7 +8,7 @@ import { capture, expect, until } from '../harness/process.ts';
 export const title =
   'a broker logs text to a terminal unless JSON is requested, and survives SIGHUP and a closed terminal';
 export const needs = ['script'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 export const covers = ['tools/build/'];
 

@@ -59,7 +59,7 @@ type Rendered = Record<string, Objects>;
 export const title =
   'the Helm chart is secure by default, opens each port only to its peers, rejects bad values, and restarts only the service that changed';
 export const needs = ['helm'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 export const covers = ['docker/helm/'];
 

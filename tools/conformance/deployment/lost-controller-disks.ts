@@ -16,7 +16,7 @@ import { readProperties, writeProperties, type Properties } from '../harness/pro
 export const title = 'empty controllers found no cluster beside brokers that have one, whether those run or not';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 /** Longer than the time for which empty controllers listen for the nodes of an existing cluster. */

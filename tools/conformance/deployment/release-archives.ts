@@ -28,7 +28,7 @@ interface Package {
 export const title =
   'the release archives form a cluster without Node or the repository: five codecs, a consumer group and tracing';
 export const needs = ['kcat', 'olderNodes'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 900_000;
 export const covers = ['tools/release/', 'tools/build/', 'package-lock.json'];
 

@@ -13,7 +13,7 @@ export const title =
   'no admin write fails or is lost during rolling restarts of controllers and brokers, and controller replacement';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'full';
 export const timeoutMs = 300_000;
 
 /** A controlled shutdown hands over its work, so no write waits for a session or a request to time out. */

@@ -20,7 +20,7 @@ import { temporaryDirectory } from '../harness/temporary-directory.ts';
 export const title =
   'each service starts alone, reports NOT_SERVING without a quorum, exits with 0, and rejects a bad config key with 2';
 export const needs = [];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 export const covers = ['tools/build/'];
 

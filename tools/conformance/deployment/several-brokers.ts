@@ -20,7 +20,7 @@ export const title =
   'one command runs three brokers, restarts and outlives none of them, and runs fewer only after a decommission';
 export const needs = ['kcat', 'metricsLinter'];
 export const clusterKinds = ['secured', 'quorum'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 400_000;
 
 const withinMs = 90_000;

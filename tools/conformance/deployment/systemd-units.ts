@@ -15,7 +15,7 @@ import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title = 'the systemd units pass systemd-analyze, and allow the system calls that the services make';
 export const needs = ['systemd', 'strace', 'kcat'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 export const covers = ['docker/systemd/'];
 

@@ -27,7 +27,7 @@ interface TestedBroker extends RestartableBroker {
 export const title =
   'applications on kafkajs, librdkafka, kafka-go and Java see the same on Apache Kafka, Milena and milena-kafka: on a cold cluster, around topic changes and during a restart';
 export const needs = ['kcat', 'kafkaTools', 'python', 'kafkaGo'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 900_000;
 export const covers = ['tools/conformance/harness/differential/applications/', 'tools/conformance/harness/kafka-go/'];
 

@@ -11,7 +11,7 @@ type AvroFormat = typeof Avro.avroFormat;
 export const title =
   'Milena and Apache Avro for Java agree on the validity, canonical text, compatibility and values of 10,000 pairs of schemas';
 export const needs = ['avro'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 /** Enough for 10,000 pairs in which both schemas are valid. */

@@ -9,7 +9,7 @@ import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title = "Milena's Kafka client passes the checks of clients/cli-records on Apache Kafka 2.8 and 4.4";
 export const needs = ['kcat', 'kafkaTools', 'kafka2', 'zookeeperTools'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 400_000;
 
 const modules = 'org.apache.kafka.common.security';

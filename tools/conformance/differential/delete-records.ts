@@ -14,7 +14,7 @@ import { readProperties } from '../harness/properties.ts';
 export const title =
   'Apache Kafka and Milena respond alike to DeleteRecords while a follower is paused, and after a crash';
 export const needs = ['kcat', 'kafkaTools', 'rawClient'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 400_000;
 
 const topic = 'trimmed';

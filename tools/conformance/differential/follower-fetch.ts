@@ -9,7 +9,7 @@ import { expect, until } from '../harness/process.ts';
 
 export const title = 'leaders and followers of Apache Kafka and Milena respond alike to a consumer’s Fetch (KIP-392)';
 export const needs = ['kcat', 'kafkaTools', 'rawClient'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 400_000;
 
 const topic = 'nearby';

@@ -8,7 +8,7 @@ import { comparison } from '../harness/differential/kafka-acls/comparison.ts';
 export const title =
   'with the same ACLs, Apache Kafka and Milena allow and deny the same requests, except for the listed differences';
 export const needs = ['kcat', 'kafkaTools', 'rawClient'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 export const covers = ['tools/conformance/harness/differential/kafka-acls/'];
 

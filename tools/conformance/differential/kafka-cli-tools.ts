@@ -7,7 +7,7 @@ import { comparison } from '../harness/differential/kafka-cli-tools/comparison.t
 export const title =
   "Kafka's command-line tools give the same output and exit code against Milena, except for the listed differences";
 export const needs = ['kcat', 'kafkaTools'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 export const covers = ['tools/conformance/harness/differential/kafka-cli-tools/'];
 

@@ -12,7 +12,7 @@ import { registryUrls } from '../harness/schema-registry.ts';
 
 export const title = 'Milena takes over the topic that Karapace wrote, and Karapace takes it back, with the same ids';
 export const needs = ['karapace'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 const TOPIC = 'karapace-schemas';

@@ -7,7 +7,7 @@ import { registryUrls } from '../harness/schema-registry.ts';
 export const title =
   'the schema registry gives the responses recorded from Karapace, except for the listed differences';
 export const needs = [];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 90_000;
 export const covers = ['tools/conformance/harness/differential/karapace/'];
 

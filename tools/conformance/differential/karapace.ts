@@ -10,7 +10,7 @@ import { registryUrls } from '../harness/schema-registry.ts';
 
 export const title = "Karapace and Milena's schema registry respond alike, except for the listed differences";
 export const needs = ['karapace'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 export const covers = ['tools/conformance/harness/differential/karapace/'];
 

@@ -22,7 +22,7 @@ import { startDirectoryStore } from '../harness/tiered-storage/test-store.ts';
 
 export const title = 'Apache Kafka and Milena respond alike about tiered topics, except for the listed differences';
 export const needs = ['kcat', 'kafkaTiering', 'rawClient'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 400_000;
 export const covers = ['tools/conformance/harness/differential/tiered-storage/'];
 

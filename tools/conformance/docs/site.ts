@@ -10,7 +10,7 @@ import { expect, run as runCommand } from '../harness/process.ts';
 export const title =
   'the documentation site works below a base path: links, search, diagrams in both themes, and every page on a phone';
 export const needs = ['chromium'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 480_000;
 export const covers = ['tools/docs-site/', 'docs/'];
 

@@ -7,7 +7,7 @@ import { expect, until } from '../harness/process.ts';
 export const title =
   'a default shim logs the key that Apache Kafka 3.9 needs; with it, Kafka runs while the shim and a controller are killed';
 export const needs = ['kcat', 'kafka3'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 const KEY = 'zookeeper.kafka.chroot';

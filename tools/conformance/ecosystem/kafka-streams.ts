@@ -9,7 +9,7 @@ import { expect, until, withDetails } from '../harness/process.ts';
 export const title = 'Kafka Streams counts and joins exactly once while its instances and a broker are killed';
 export const needs = ['kcat', 'kafkaStreams', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 420_000;
 
 const partitions = 2;

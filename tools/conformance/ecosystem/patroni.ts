@@ -18,7 +18,7 @@ export const title =
   'Patroni keeps its primary while shims and a controller are killed, and fails over without losing a commit';
 export const needs = ['patroni'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 420_000;
 export const covers = ['docs/get-started/applications.md'];
 

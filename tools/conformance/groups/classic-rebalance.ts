@@ -18,7 +18,7 @@ import { expect, run as runCommand, spread, until, withDetails } from '../harnes
 export const title =
   'classic groups of kafkajs, @platformatic/kafka and kcat rebalance and resume after kills and restarts';
 export const needs = ['kcat', 'python', 'kafkaTools'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 540_000;
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 export const gateClusterKinds = ['quorum', 'milena-zookeeper'];

@@ -11,7 +11,7 @@ export const title =
   'KIP-848 groups of Java and librdkafka, with a classic member, rebalance while members and coordinators are killed';
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 const partitions = 6;

@@ -8,7 +8,7 @@ import { capture, expect, until, withDetails } from '../harness/process.ts';
 export const title = 'a share group of Java consumers accepts every record once while a partition leader is killed';
 export const needs = ['python', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const partitions = 2;

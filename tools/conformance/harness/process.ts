@@ -5,6 +5,9 @@ import { createInterface } from 'node:readline';
 import type { Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 
+/** The factor by which `--patient` extends the deadlines of a case. */
+const patience = Number(process.env.CONFORMANCE_PATIENCE ?? 1);
+
 export interface RunOptions {
   timeoutMs?: number | undefined;
   /** Standard input, or a function that writes it. */
@@ -43,7 +46,8 @@ export function run(
     child.stdout?.on('data', (chunk: Buffer) => out.push(chunk));
     child.stderr?.on('data', (chunk: Buffer) => err.push(chunk));
     if (onStderrLine !== undefined && child.stderr !== null) createInterface(child.stderr).on('line', onStderrLine);
-    const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
+    // With `anyExit`, the timeout may be how the caller ends the command.
+    const timer = setTimeout(() => child.kill('SIGKILL'), anyExit ? timeoutMs : timeoutMs * patience);
     if (input !== undefined && child.stdin !== null) {
       child.stdin.on('error', () => {}); // a client that exits early closes its input; its exit code reports that
       if (typeof input === 'string') child.stdin.end(input);
@@ -69,11 +73,11 @@ export type Condition<Value> = () => Value | false | undefined | Promise<Value |
 
 /** Polls `condition` until it returns something other than false or undefined, and returns that value. */
 export async function until<Value>(what: string, timeoutMs: number, condition: Condition<Value>): Promise<Value> {
-  const deadline = performance.now() + timeoutMs;
+  const deadline = performance.now() + timeoutMs * patience;
   for (;;) {
     const value = await condition();
     if (value !== false && value !== undefined) return value;
-    if (performance.now() > deadline) throw new Error(`gave up after ${timeoutMs} ms waiting for ${what}`);
+    if (performance.now() > deadline) throw new Error(`gave up after ${timeoutMs * patience} ms waiting for ${what}`);
     await delay(50);
   }
 }

@@ -9,7 +9,7 @@ import { run as runCommand } from '../harness/process.ts';
 
 export const title = 'the commands of docs/migrate/consumer-offsets.md commit the offsets from ZooKeeper and a shim';
 export const needs = ['kcat', 'python', 'zookeeperTools'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const CREATE = `

@@ -16,7 +16,7 @@ type RegistryBody = RegistryFields & { message?: string };
 export const title = 'a link mirrors ACLs, quotas and schemas with their ids, and never changes local ones';
 export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 const DAY_MS = 86_400_000;

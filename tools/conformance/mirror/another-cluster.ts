@@ -8,7 +8,7 @@ export const title =
   "a link takes nothing from another cluster at its source's address, and continues when the source returns";
 export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 const OTHER_CLUSTER_ID = 'b3RoZXItY2x1c3Rlci1pZA';

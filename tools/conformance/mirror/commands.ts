@@ -7,7 +7,7 @@ import { expect, until } from '../harness/process.ts';
 export const title =
   'the commands of `milena mirror` print what they did or wait for, and exit with the documented codes';
 export const needs = [];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 const single = { controllers: 1, brokers: 1, set: ['mirror.sync.interval.ms=1000'] };

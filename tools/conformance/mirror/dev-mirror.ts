@@ -7,7 +7,7 @@ import { temporaryDirectory } from '../harness/temporary-directory.ts';
 export const title =
   '`milena dev --mirror` copies the recent records of a secured cluster, and starts again without it';
 export const needs = [];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const isQuiet = true;
 export const timeoutMs = 240_000;
 

@@ -22,7 +22,7 @@ import { expect, until, withDetails } from '../harness/process.ts';
 export const title =
   'after a source 100 ms away is destroyed, a failover leaves a prefix of every partition, and no transaction hangs';
 export const needs = ['kcat'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 420_000;
 export const covers = ['tools/conformance/harness/mirror/'];
 

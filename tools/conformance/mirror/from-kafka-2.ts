@@ -5,7 +5,7 @@ import { moveApplications } from '../harness/mirror/move-applications.ts';
 export const title = 'a consumer group and an exactly-once Streams application move from Apache Kafka 2.8 by a mirror';
 export const needs = ['kcat', 'kafkaStreams', 'kafka2', 'zookeeperTools'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 400_000;
 
 export function run(note: Note, { startCluster }: CaseContext) {

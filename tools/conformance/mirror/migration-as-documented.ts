@@ -12,7 +12,7 @@ import { expect, until } from '../harness/process.ts';
 export const title =
   'the commands of docs/migrate/live-from-apache-kafka.md move a group from an Apache Kafka that is closed by default, without loss or repetition, and roll back';
 export const needs = ['kafkaTools'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 360_000;
 export const covers = ['docs/migrate/live-from-apache-kafka.md', 'docs/operate/mirror-topics.md'];
 

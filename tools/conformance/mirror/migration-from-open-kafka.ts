@@ -7,7 +7,7 @@ import { pageRunner } from '../harness/page-commands.ts';
 export const title =
   'the commands of docs/migrate/live-from-apache-kafka.md lock no application out of an Apache Kafka that is open by default, and work without an authorizer';
 export const needs = ['kafkaTools'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 480_000;
 export const covers = ['docs/migrate/live-from-apache-kafka.md'];
 

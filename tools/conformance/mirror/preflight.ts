@@ -7,7 +7,7 @@ import { administer } from '../harness/tiered-storage/restore.ts';
 export const title =
   'the preflight check finds what would stall, weaken or spoil a cutover from Apache Kafka, and its remedies work';
 export const needs = ['kafkaTools', 'kcat'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 const CANARY = '__amazon_msk_canary';

@@ -17,7 +17,7 @@ import { temporaryDirectory } from '../harness/temporary-directory.ts';
 export const title = "a link's password and private key are unencrypted in no file, response or trace";
 export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 /** A secret as text, as hex, and as base64 at each of the three alignments. */

@@ -20,7 +20,7 @@ interface Setup {
 export const title =
   'the commands of docs/operate/standby-cluster.md fail over between two secured clusters, save the lost records, and fail back';
 export const needs = [];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 360_000;
 export const covers = ['docs/operate/standby-cluster.md'];
 

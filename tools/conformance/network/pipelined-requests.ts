@@ -8,7 +8,7 @@ import { connectToBroker } from '../harness/secured/connect-to-broker.ts';
 
 export const title = '500 requests pipelined behind a waiting fetch all get their responses, in order';
 export const needs = [];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 

@@ -16,7 +16,7 @@ import { clientCredentials, kafkajsSecurity } from '../harness/secured/client-se
 export const title =
   '300 consumers that stop reading and 300 unfinished requests take little memory and do not block a producer';
 export const needs = ['kcat'];
-export const tier = 'rotation';
+export const tier = 'full';
 export const timeoutMs = 180_000;
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 

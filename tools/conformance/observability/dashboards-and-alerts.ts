@@ -40,7 +40,7 @@ interface Dashboard {
 export const title =
   'the alert rules pass their tests and link to runbooks; in a real Prometheus every dashboard query returns data and every metric of an alert exists';
 export const needs = ['kcat', 'prometheus'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 export const covers = ['docker/monitoring/', 'docs/operate/troubleshooting.md'];
 

@@ -20,7 +20,7 @@ type MetricsPage = Awaited<ReturnType<typeof scrapeAll>>[number];
 export const title =
   '/metrics of every process passes the Prometheus linter and matches docs/reference/metrics.md; /healthz and /readyz succeed';
 export const needs = ['kcat', 'python', 'grpcurl', 'metricsLinter'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 export const covers = ['docs/reference/metrics.md'];
 

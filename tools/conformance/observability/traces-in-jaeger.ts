@@ -8,7 +8,7 @@ import { expectTrace, outline, withTracedCluster, type TracedCluster } from '../
 
 export const title = 'Jaeger shows one trace across all nodes for an admin call, and one for a produce request';
 export const needs = ['kcat', 'grpcurl', 'jaeger'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const topic = 'traced';

@@ -7,7 +7,7 @@ import { capture, expect, run as runCommand } from '../harness/process.ts';
 
 export const title = 'the packed milena-kafka passes the smoke test with Node, Bun and Deno';
 export const needs = ['bunAndDeno'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 export const covers = ['tools/package/', 'tools/smoke/'];
 

@@ -9,7 +9,7 @@ import { expect, run as runCommand } from '../harness/process.ts';
 export const title =
   "chaos mode finds the bugs of five services, passes their corrections, and prints the manual's report";
 export const needs = [];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 600_000;
 export const covers = ['docs/get-started/chaos-mode.md'];
 

@@ -10,7 +10,7 @@ import { expect } from '../harness/process.ts';
 
 export const title = 'kafkajs, @platformatic/kafka and librdkafka work with milena-kafka';
 export const needs = ['python'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 export const covers = ['tools/conformance/harness/package/'];
 

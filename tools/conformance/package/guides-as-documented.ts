@@ -13,7 +13,7 @@ import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title = 'from an empty directory, the TypeScript guides type-check, run, and print what their pages show';
 export const needs = ['confluentBinding'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 600_000;
 export const covers = ['tools/package/'];
 

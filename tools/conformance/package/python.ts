@@ -11,7 +11,7 @@ import { temporaryDirectory } from '../harness/temporary-directory.ts';
 export const title =
   "the wheel of milena-kafka installs in an empty virtual environment, and runs the manual's examples and three clients";
 export const needs = ['pytestWheels'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 900_000;
 export const covers = ['tools/package/', 'docs/get-started/testing-with-pytest.md'];
 
@@ -79,7 +79,6 @@ async function runIn(cwd: string, note: Note) {
   capture(new RegExp(`^(${others.length + 1}) passed`, 'm'), await pytest(['manual']));
   cpSync(join(app, 'test'), join(cwd, 'test'), { recursive: true });
   note(`the package's tests: ${capture(/^(\d+ passed.*)/m, await pytest(['-n', '2', 'test']))}`);
-  await python(['-m', 'mypy', '--strict', '--python-version', '3.10', join(app, 'src')]);
   // The tests get their types from the installed package, as a user's do.
   await python(['-m', 'mypy', '--strict', 'test']);
 

@@ -5,7 +5,7 @@ import { expect, run as runCommand } from '../harness/process.ts';
 export const title =
   "unmodified serializers use milena-kafka's schema registry, and their cached ids survive its resets";
 export const needs = ['nodeSerializers'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 export const covers = ['tools/package/', 'tools/conformance/harness/package/'];
 

@@ -11,7 +11,7 @@ export const title =
   'corrupt batches in every codec: kcat, kafkajs and the Java consumer can read past whatever the broker accepts';
 export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const topic = 'corrupt';

@@ -8,7 +8,7 @@ import { expect } from '../harness/process.ts';
 export const title =
   'kcat produces a million records with idempotence and acks=all, in every codec, and consumes them unchanged';
 export const needs = ['kcat'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 

@@ -9,7 +9,7 @@ export const title =
   'librdkafka keeps its producer epoch if the broker returns NOT_ENOUGH_REPLICAS for one batch and could accept the next';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const topic = 'retries';

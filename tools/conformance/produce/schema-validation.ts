@@ -13,7 +13,7 @@ export const title =
   'the leader rejects unregistered schema ids from Java, librdkafka and the gateway, and producers outlast a paused registry';
 export const needs = ['python', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const TOPIC = 'orders';

@@ -7,7 +7,7 @@ import { expect } from '../harness/process.ts';
 export const title =
   'a producer with acks=all, linger.ms=0 and 1,000 records per second never waits 2 s for a response';
 export const needs = ['python'];
-export const tier = 'rotation';
+export const tier = 'full';
 export const timeoutMs = 180_000;
 export const isAlone = true;
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];

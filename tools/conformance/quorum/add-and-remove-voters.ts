@@ -15,7 +15,7 @@ export const title =
   'controllers are restarted, then all replaced with kafka-metadata-quorum, and no admin write fails';
 export const needs = ['kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const level = (ids: number[]) => (quorum: QuorumDescription) =>

@@ -10,7 +10,7 @@ export const title =
   'two minutes without a controller: clients continue, admin writes fail with a clear error, and the cluster recovers';
 export const needs = ['kcat', 'python'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 600_000;
 export const isQuiet = true;
 

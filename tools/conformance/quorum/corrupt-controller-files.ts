@@ -11,7 +11,7 @@ export const title =
   'a controller with a corrupt file repairs it from its peers or exits naming the file, and the quorum stays available';
 export const needs = [];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 export const isQuiet = true;
 

@@ -12,7 +12,7 @@ import { expect, until } from '../harness/process.ts';
 export const title = "an empty controller with a voter's node.id replaces that voter only when it is dead";
 export const needs = [];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 /** The harness's name for the second process with a voter's node.id. */

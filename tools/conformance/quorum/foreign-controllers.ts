@@ -15,7 +15,7 @@ export const title =
   'brokers keep serving and keep their metadata beside controllers that were formatted again, with any cluster id';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 const OTHER_CLUSTER_ID = 'b3RoZXItY2x1c3Rlci4uLg';

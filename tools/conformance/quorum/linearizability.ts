@@ -9,7 +9,7 @@ export const title =
   'admin reads and writes at two gateways are linearizable while active controllers are killed and paused';
 export const needs = [];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 const clientsPerKey = 4;

@@ -11,7 +11,7 @@ export const title =
   'one request creates 4,000 topics and one deletes them while the machine stalls, without an election or a long step';
 export const needs = [];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'full';
 export const timeoutMs = 240_000;
 
 const TOPIC_COUNT = 4_000;

@@ -10,7 +10,7 @@ import { expect, until } from '../harness/process.ts';
 export const title = 'controllers write metadata snapshots and restart from them, and kafka-dump-log reads them';
 export const needs = ['kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const topics = 40;

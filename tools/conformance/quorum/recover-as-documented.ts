@@ -6,7 +6,7 @@ import { productionCommands, rehearse } from '../harness/rehearsal.ts';
 export const title =
   "the manual's quorum recovery runs as written on a secured cluster of nodes that are both broker and controller";
 export const needs = [];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 export const covers = ['docs/operate/disaster-recovery.md'];
 

@@ -20,7 +20,7 @@ export const title =
   "quorum recover takes a broker's metadata log when the surviving controller is behind, and when no controller disk is left";
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 /** Recovers on `controller` from the logs of the running brokers, and checks that nothing is lost or issued again. */

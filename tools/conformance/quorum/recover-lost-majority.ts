@@ -10,7 +10,7 @@ export const title =
   'a controller without a majority never reports ready, and quorum recover restores the cluster with its topics';
 export const needs = [];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 export const isQuiet = true;
 

@@ -28,7 +28,7 @@ export const title =
   'nodes with newer metadata than a recovered quorum keep it and are reported, and both ways out of the manual work';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 420_000;
 
 const BOUND_MS = 90_000;

@@ -21,7 +21,7 @@ export const title =
   "milena quorum replace-controller replaces a disk or a machine with only the operator's credentials, and never a running voter";
 export const needs = [];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 /** The harness's name for the second process with a voter's node.id. */

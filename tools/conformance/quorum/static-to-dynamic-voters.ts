@@ -13,7 +13,7 @@ import { readProperties, writeProperties } from '../harness/properties.ts';
 
 export const title = 'kafka-features upgrades a static quorum to kraft.version 1, and a controller is added';
 export const needs = ['kcat', 'kafkaTools'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const feature = 'kraft.version';

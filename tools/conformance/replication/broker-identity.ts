@@ -11,7 +11,7 @@ import { freeListeners, propertiesModelledOn, readProperties } from '../harness/
 export const title = 'a duplicate broker id is rejected; a broker with an empty disk catches up before it leads';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const topic = 'identity';

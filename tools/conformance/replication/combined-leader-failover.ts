@@ -11,7 +11,7 @@ import { expect, median, spread } from '../harness/process.ts';
 export const title =
   'after kill -9 of a leader that is also the active controller, writes resume long before its session ends';
 export const needs = ['kcat', 'python'];
-export const tier = 'rotation';
+export const tier = 'full';
 export const timeoutMs = 180_000;
 
 const topic = 'failover';

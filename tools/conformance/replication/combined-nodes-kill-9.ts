@@ -5,7 +5,7 @@ import { killsUnderLoad } from '../harness/kills-under-load.ts';
 export const title =
   'kill -9 of combined nodes (process.roles=broker,controller): no record is lost, duplicated or reordered';
 export const needs = ['kcat', 'python'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const rounds = 6;

@@ -12,7 +12,7 @@ export const title =
   'a firewall that resets or refuses connections between live nodes costs no acks=1 record, no fencing and no election';
 export const needs = ['kcat', 'python', 'firewall'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 const topic = 'firewall';

@@ -9,7 +9,7 @@ export const title =
   'after kill -9 of all brokers, a partition gets a leader although no controller can request its logs';
 export const needs = ['kcat', 'firewall'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 200_000;
 export const isQuiet = true;
 

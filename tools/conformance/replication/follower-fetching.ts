@@ -14,7 +14,7 @@ export const title =
   'Java and librdkafka consumers with client.rack read from the follower in their rack, never beyond the high watermark';
 export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 const topic = 'nearby';

@@ -12,7 +12,7 @@ import { withProxiedCluster } from '../harness/proxied-cluster.ts';
 export const title =
   'with replica.fetch.transport=grpc, a cluster behind HTTP/2-only proxies loses nothing in rounds of kill -9';
 export const needs = ['kcat', 'python'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 const rounds = 3;

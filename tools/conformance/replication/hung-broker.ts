@@ -11,7 +11,7 @@ import { expect, until } from '../harness/process.ts';
 export const title =
   'a broker or active controller paused with SIGSTOP is replaced within 3 s, and a pause of controllers fences no broker';
 export const needs = ['kcat', 'python'];
-export const tier = 'rotation';
+export const tier = 'full';
 export const clusterKinds = ['quorum', 'apache-zookeeper', 'secured'];
 export const isAlone = true;
 export const timeoutMs = 180_000;

@@ -11,7 +11,7 @@ import { expect, median, spread, until } from '../harness/process.ts';
 export const title =
   'after kill -9 of a partition leader, the new leader acknowledges writes within the failover bound';
 export const needs = ['kcat', 'python'];
-export const tier = 'rotation';
+export const tier = 'full';
 export const timeoutMs = 600_000;
 export const clusterKinds = [...PLAINTEXT_KINDS, 'secured'];
 

@@ -8,7 +8,7 @@ export const title = 'after kill -9 of all brokers, a consumer reaches the end o
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const gateClusterKinds = ['quorum'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const topic = 'restarted';

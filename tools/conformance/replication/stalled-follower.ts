@@ -10,7 +10,7 @@ export const title =
   'a follower that stalls stays in an ISR that needs it for min.insync.replicas, so a producer writes no duplicates';
 export const needs = ['kcat', 'python'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const topic = 'stall';

@@ -12,7 +12,7 @@ export const title =
   'after kill -9 of every process, all partitions get leaders once the last broker is back, and no record is lost';
 export const needs = ['kcat', 'python'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 const topic = 'outages';

@@ -17,7 +17,7 @@ import { temporaryDirectory } from '../harness/temporary-directory.ts';
 
 export const title = 'a change runs the Nx tasks and rebuilds the bundles that depend on it, and no others';
 export const needs = [];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 900_000;
 export const covers = ['nx.json', 'project.json', 'tools/project.json', 'tools/nx/', 'tools/build/'];
 

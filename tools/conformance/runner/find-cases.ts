@@ -6,8 +6,8 @@ import { needsOfKind, type ClusterKind } from '../harness/cluster-kinds.ts';
 import { root } from '../harness/cluster.ts';
 import { PREREQUISITES, type Prerequisite } from '../harness/prerequisites.ts';
 
-/** `core` runs in every CI gate, `rotation` in the gates that select it, `full` only in `.ci/run full`. */
-export const TIERS = ['core', 'rotation', 'full'];
+/** `core` runs in every CI gate, `affected` in the gate of a change near it, `full` only in `.ci/run full`. */
+export const TIERS = ['core', 'affected', 'full'];
 
 const directory = join(root, 'tools', 'conformance');
 
@@ -48,7 +48,7 @@ export async function findCases(): Promise<Case[]> {
 
 function casesOf(path: string, declared: CaseModule): Case[] {
   const file = `tools/conformance/${path}`;
-  const { clusterKinds = ['quorum'], gateClusterKinds = defaultGateKinds(clusterKinds, declared.tier) } = declared;
+  const { clusterKinds = ['quorum'], gateClusterKinds = clusterKinds.slice(0, 1) } = declared;
   const problem = findProblem({ ...declared, clusterKinds, gateClusterKinds });
   if (problem !== undefined) throw new Error(`${file}: ${problem}`);
   const { title, tier, timeoutMs, covers = [], needs, isQuiet, isAlone } = declared;
@@ -63,12 +63,6 @@ function casesOf(path: string, declared: CaseModule): Case[] {
     needs: [...needs, ...needsOfKind[kind]],
     lane: isQuiet ? 'quiet' : isAlone ? 'alone' : 'busy',
   }));
-}
-
-/** The first kind. In the rotation also `secured`, which costs no time there because it alternates with `quorum`. */
-function defaultGateKinds(clusterKinds: ClusterKind[], tier: string) {
-  if (!Array.isArray(clusterKinds)) return [];
-  return clusterKinds.filter((kind, index) => index === 0 || (kind === 'secured' && tier === 'rotation'));
 }
 
 function findProblem({

@@ -21,6 +21,9 @@ const NO_CLUSTER_SELECTED = {
 /** KafkaJS causes this warning, which would otherwise be the first thing in the report of a failure. */
 const WITHOUT_KAFKAJS_WARNING = '--disable-warning=TimeoutNegativeWarning';
 
+/** A patient run gives a case this many times its deadlines, so that only a hang exceeds them. */
+const PATIENCE = 5;
+
 /** Temporary directories of the cases in progress. */
 const inProgress = new Set<string>();
 
@@ -30,9 +33,10 @@ const inProgress = new Set<string>();
  */
 export async function runCase(
   { file, kind, timeoutMs, needs }: Pick<Case, 'file' | 'kind' | 'timeoutMs' | 'needs'>,
-  { seed, rounds }: { seed: number; rounds?: number | undefined },
+  { seed, rounds, patient }: { seed: number; rounds?: number | undefined; patient?: boolean | undefined },
 ): Promise<{ seconds: number; notes: string; error: string | undefined }> {
   const started = performance.now();
+  const patience = patient ? PATIENCE : 1;
   const directory = mkdtempSync(join(tmpdir(), 'milena-case-'));
   inProgress.add(directory);
   // Files instead of pipes: a process that exits at once loses what a full pipe has not taken.
@@ -51,8 +55,9 @@ export async function runCase(
       TMPDIR: directory,
       CONFORMANCE_CASE: directory,
       CONFORMANCE_SEED: `${seed}`,
+      CONFORMANCE_PATIENCE: `${patience}`,
     },
-    timeout: rounds ? undefined : timeoutMs,
+    timeout: rounds ? undefined : timeoutMs * patience,
     killSignal: 'SIGKILL',
   });
   outputs.forEach(closeSync);
@@ -61,7 +66,7 @@ export async function runCase(
   const printed = readFileSync(stderr, 'utf8').trim();
   const notes = readFileSync(stdout, 'utf8').trim();
   cleanUp(directory);
-  const timeout = child.killed ? `timed out after ${timeoutMs / 1000} s\n` : '';
+  const timeout = child.killed ? `timed out after ${(timeoutMs * patience) / 1000} s\n` : '';
   const cause = `${timeout}${printed}`.trim() || `exited with ${code ?? signal}`;
   return { seconds: (performance.now() - started) / 1000, notes, error: code === 0 ? undefined : cause };
 }

@@ -1,12 +1,12 @@
 import type { Case } from './find-cases.ts';
-import { plannedSeconds, selectRotation, selectShard } from './select-cases.ts';
+import { plannedSeconds, selectNearest, selectShard } from './select-cases.ts';
 
 const caseOf = (name: string, declared: Partial<Case> = {}): Case => ({
   name,
   file: `${name}.ts`,
   kind: 'quorum',
   title: name,
-  tier: 'rotation',
+  tier: 'affected',
   timeoutMs: 300_000,
   covers: [],
   needs: [],
@@ -18,9 +18,10 @@ const cases = names.map((name) => caseOf(name));
 const durations = { cases: Object.fromEntries(names.map((name) => [name, 60])), prerequisites: { jaeger: 100 } };
 const namesOf = (some: Case[]) => some.map(({ name }) => name);
 
-function rotate(options: Partial<Parameters<typeof selectRotation>[1]>) {
-  const defaults = { distances: new Map(), seed: 1, budgetSeconds: 180, durations, installed: [] };
-  const { selected, omitted } = selectRotation(cases, { ...defaults, ...options });
+function nearest(distances: Record<string, number>, some = cases, recorded = durations) {
+  const byFile = new Map(Object.entries(distances).map(([name, distance]) => [`${name}.ts`, distance]));
+  const options = { distances: byFile, budgetSeconds: 180, durations: recorded, installed: [] };
+  const { selected, omitted } = selectNearest(some, options);
   return { selected: namesOf(selected), omitted: namesOf(omitted) };
 }
 
@@ -40,39 +41,26 @@ describe('the planned time', () => {
   });
 });
 
-describe('the rotation', () => {
-  it('fills the budget, in the same way for the same commit, and reaches every case over several commits', () => {
-    const runs = Array.from({ length: 20 }, (_, seed) => rotate({ seed }).selected);
-    expect(runs.map(({ length }) => length)).toEqual(Array(20).fill(3));
-    expect(rotate({ seed: 7 }).selected).toEqual(runs[7]);
-    expect([...new Set(runs.flat())].sort()).toEqual(names);
+describe('the cases nearest to a change', () => {
+  it('are in the order of their distance', () => {
+    expect(nearest({ a: 2, c: 1, h: 0 }).selected).toEqual(['h', 'c', 'a']);
   });
 
-  it.each([1, 2, 3, 4])('runs the cases in the order of their distance from the change (seed %i)', (seed) => {
-    expect(rotate({ seed, distances: new Map(Object.entries({ 'a.ts': 2, 'c.ts': 1, 'h.ts': 0 })) }).selected).toEqual([
-      'h',
-      'c',
-      'a',
-    ]);
+  it('are none if the change is far from all', () => {
+    expect(nearest({ a: 3, b: Infinity })).toEqual({ selected: [], omitted: [] });
   });
 
-  it('runs a case either in plaintext or secured, and leaves its other kinds alone', () => {
-    const onKind = (name: string, kind: Case['kind']) => caseOf(`${name}@${kind}`, { file: `${name}.ts`, kind });
-    const listed = [caseOf('a'), onKind('a', 'secured'), onKind('a', 'milena-zookeeper'), onKind('b', 'secured')];
-    const runs = Array.from({ length: 20 }, (_, seed) => {
-      const options = { distances: new Map(), seed, budgetSeconds: Infinity, durations, installed: [] };
-      return namesOf(selectRotation(listed, options).selected).sort().join(' ');
+  it('are of the tier `affected` only', () => {
+    const tiers = [caseOf('a', { tier: 'core' }), caseOf('b'), caseOf('c', { tier: 'full' })];
+    expect(nearest({ a: 0, b: 0, c: 0 }, tiers).selected).toEqual(['b']);
+  });
+
+  it('are the shortest of one distance, and those that test the change directly and do not fit are reported', () => {
+    const recorded = { ...durations, cases: { ...durations.cases, a: 61 } };
+    expect(nearest({ a: 1, b: 1, c: 1, d: 1, e: 2 }, cases, recorded)).toEqual({
+      selected: ['b', 'c', 'd'],
+      omitted: ['a'],
     });
-    expect(new Set(runs)).toEqual(
-      new Set(['a a@milena-zookeeper b@secured', 'a@milena-zookeeper a@secured b@secured']),
-    );
-  });
-
-  it('reports the affected cases that do not fit, and no others', () => {
-    const { selected, omitted } = rotate({
-      distances: new Map(names.map((name) => [`${name}.ts`, name < 'e' ? 1 : 2])),
-    });
-    expect([omitted.length, [...selected, ...omitted].sort()]).toEqual([1, [...'abcd']]);
   });
 });
 

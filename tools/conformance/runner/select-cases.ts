@@ -1,11 +1,9 @@
-// Decides which cases a run gets: a rotation within a time budget, or one shard of all cases. Pure functions.
-import { createHash } from 'node:crypto';
+// Decides which cases a run gets: those nearest to a change within a time budget, or one shard of all cases. Pure functions.
 import type { Durations } from './durations.ts';
 import type { Case } from './find-cases.ts';
 
 /** The recorded duration of a case; its timeout if none is recorded yet. */
-export const expectedSeconds = ({ name, timeoutMs }: Case, durations: Durations) =>
-  durations.cases[name] ?? timeoutMs / 1000;
+const expectedSeconds = ({ name, timeoutMs }: Case, durations: Durations) => durations.cases[name] ?? timeoutMs / 1000;
 
 /**
  * The wall-clock time of these cases in one run, with the installation of the prerequisites that are not `installed`.
@@ -22,45 +20,28 @@ export function plannedSeconds(cases: Case[], durations: Durations, installed: s
 /** From this distance on, a change is below nearly every case. */
 const DISTANCE_MAX = 3;
 
-const hashOf = (seed: number, text: string) => createHash('sha256').update(`${seed} ${text}`).digest('hex');
-
-/**
- * Of a case that is listed both for the plaintext and for the secured KRaft cluster, retains the one that `seed` picks.
- */
-function alternateSecurity(cases: Case[], seed: number) {
-  const isListed = (file: string, kind: string) => cases.some((each) => each.file === file && each.kind === kind);
-  return cases.filter(({ file, kind }) => {
-    if (!isListed(file, 'quorum') || !isListed(file, 'secured')) return true;
-    return kind !== (/[0-7]$/.test(hashOf(seed, file)) ? 'quorum' : 'secured');
-  });
+interface NearestOptions {
+  /** By file (distances-from-change.ts). */
+  distances: ReadonlyMap<string, number>;
+  budgetSeconds: number;
+  durations: Durations;
+  installed: string[];
 }
 
 /**
- * Fills a time budget with the cases that are closest to a change. `distances` are by file (distances-from-change.ts).
- * `seed` shuffles the cases of one distance, so that successive commits run different cases, and decides for each case
- * whether it runs in plaintext or secured. `omitted` are the cases that test the change directly and do not fit.
+ * Fills a time budget with the cases of tier `affected` that are nearest to a change, the shortest of one distance first.
+ * It plans with recorded times only, so every machine selects the same cases. `omitted` are the cases that test the
+ * change directly and do not fit.
  */
-export function selectRotation(
-  cases: Case[],
-  {
-    distances,
-    seed,
-    budgetSeconds,
-    durations,
-    installed,
-  }: {
-    distances: ReadonlyMap<string, number>;
-    seed: number;
-    budgetSeconds: number;
-    durations: Durations;
-    installed: string[];
-  },
-) {
-  const distanceOf = ({ file }: Case) => Math.min(distances.get(file) ?? Infinity, DISTANCE_MAX);
-  const rank = (each: Case) => `${distanceOf(each)}${hashOf(seed, each.name)}`;
+export function selectNearest(cases: Case[], { distances, budgetSeconds, durations, installed }: NearestOptions) {
+  const distanceOf = ({ file }: Case) => distances.get(file) ?? Infinity;
+  const secondsOf = (each: Case) => plannedSeconds([each], durations, installed);
+  const near = cases
+    .filter((each) => each.tier === 'affected' && distanceOf(each) < DISTANCE_MAX)
+    .toSorted((left, right) => distanceOf(left) - distanceOf(right) || secondsOf(left) - secondsOf(right));
   const selected: Case[] = [];
   const omitted: Case[] = [];
-  for (const each of alternateSecurity(cases, seed).toSorted((left, right) => (rank(left) < rank(right) ? -1 : 1))) {
+  for (const each of near) {
     if (plannedSeconds([...selected, each], durations, installed) <= budgetSeconds) selected.push(each);
     else if (distanceOf(each) <= 1) omitted.push(each);
   }

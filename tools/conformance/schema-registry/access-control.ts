@@ -36,7 +36,7 @@ interface Fixture {
 export const title =
   'the registry of milena init authenticates users, authorizes them by subject, may use only its topic, and survives hostile HTTP';
 export const needs = ['grpcurl'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 const basic = (user: string, password: string) => ({ authorization: `Basic ${btoa(`${user}:${password}`)}` });

@@ -25,7 +25,7 @@ export const title =
   'milena schema and grpcurl manage subjects through a gateway and at a registry, as their caller, also while an instance is paused';
 export const needs = ['grpcurl'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 export const covers = ['proto/milena/admin/v1/schema.proto'];
 

@@ -14,7 +14,7 @@ export const title =
   'no schema id is lost, changed or issued twice while registries and brokers are killed and stopped';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 const TOPIC = '_schemas';

@@ -34,7 +34,7 @@ interface GuessedValue {
 export const title = "the gateway and the CLI decode what Confluent's serializers write, and encode what they read";
 export const needs = ['serializers'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 const SERIALIZERS = join(import.meta.dirname, '..', 'harness', 'serializers');

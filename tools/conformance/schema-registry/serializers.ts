@@ -21,7 +21,7 @@ type Write = ReturnType<typeof planWrites>[number];
 export const title = "the serializers of four clients read each other's Avro, JSON Schema and Protobuf with references";
 export const needs = ['serializers'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 export const covers = ['tools/conformance/harness/serializers/'];
 

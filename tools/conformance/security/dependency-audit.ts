@@ -11,7 +11,7 @@ import { temporaryDirectory } from '../harness/temporary-directory.ts';
 export const title =
   'the audit fails on an advisory for a runtime dependency, and the SBOM lists every audited package';
 export const needs = [];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 export const covers = ['tools/check/audit.ts', 'tools/check/sbom.ts', 'package-lock.json'];
 

@@ -29,7 +29,7 @@ interface Fixture {
 export const title =
   'TLS, SASL and ACLs are enabled and certificates rotated under load as in docs/security/, and no record fails';
 export const needs = ['kcat', 'python'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const topic = 'steady';

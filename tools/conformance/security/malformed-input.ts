@@ -17,7 +17,7 @@ type Footprints = ReturnType<typeof footprints>;
 export const title =
   '10,000 connections send malformed input: no process crashes, clients are served, memory and descriptors are freed';
 export const needs = ['kcat', 'python', 'grpcurl'];
-export const tier = 'rotation';
+export const tier = 'full';
 export const timeoutMs = 900_000;
 export const isAlone = true;
 

@@ -8,7 +8,7 @@ import { expect, run as runCommand } from '../harness/process.ts';
 export const title =
   'the leak detector that watches every case finds a planted secret in logs, files, sockets and HTTP/2';
 export const needs = [];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 export const covers = ['tools/conformance/harness/canaries/'];
 

@@ -16,7 +16,7 @@ export const title =
   '100 flipped bytes in closed segments are repaired, no consumer or new replica gets one, and the last copy is retained';
 export const needs = ['kcat', 'python'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 280_000;
 
 const FLIPS = 100;

@@ -12,7 +12,7 @@ export const title =
   'a compacted topic retains the last value of every key while eight producers write and brokers are killed';
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const topic = 'table';

@@ -10,7 +10,7 @@ import { expect, until } from '../harness/process.ts';
 export const title =
   'with any one file removed, emptied, truncated or overwritten, a node serves all records or names the corrupt path';
 export const needs = ['kcat'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 export const isQuiet = true;
 

@@ -9,7 +9,7 @@ import { expect, until } from '../harness/process.ts';
 export const title = 'a corrupt leader hands over its leadership only after a paused follower has its acks=1 records';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 150_000;
 export const isQuiet = true;
 

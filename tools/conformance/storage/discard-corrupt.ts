@@ -13,7 +13,7 @@ export const title =
   'after a flipped bit in the only copy of each internal topic and of an ordinary one, milena topic discard-corrupt restores service';
 export const needs = ['kcat', 'rawClient'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 const TOPICS = ['__consumer_offsets', '__transaction_state', '__share_group_state', 'orders'];

@@ -17,7 +17,7 @@ export const needs = ['kcat', 'python', 'failingDisk'];
 export const clusterKinds = ['quorum', 'secured'];
 /** With TLS, the restarts need both cores to meet the bounds below. */
 export const gateClusterKinds = ['quorum'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 export const covers = ['tools/conformance/harness/failing-disk/'];
 

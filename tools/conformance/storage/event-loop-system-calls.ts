@@ -11,7 +11,7 @@ import { expect, run as runProgram, until } from '../harness/process.ts';
 export const title =
   'after startup, the main threads of brokers and controllers make no system call on a log directory';
 export const needs = ['kcat', 'python', 'rawClient', 'strace'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const boundMs = 30_000;

@@ -6,7 +6,7 @@ import { expect } from '../harness/process.ts';
 
 export const title = 'a node limited to 1,024 open files serves 3,000 partitions, also after kill -9';
 export const needs = ['kcat'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const topics = 6;

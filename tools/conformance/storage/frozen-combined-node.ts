@@ -10,7 +10,7 @@ import { expect, run as runProgram, until } from '../harness/process.ts';
 export const title =
   'clients fail over from a broker,controller node while its only disk is frozen, and no record is duplicated';
 export const needs = ['kcat', 'python', 'ext4'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 type Disk = Awaited<ReturnType<typeof mountFreezableDisk>>;

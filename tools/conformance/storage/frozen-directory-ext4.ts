@@ -4,7 +4,7 @@ import { checkFrozenDirectory } from '../harness/frozen-directory.ts';
 export const title =
   'a frozen log directory on ext4 gives up its leaderships, does not delay the other one, and recovers by itself';
 export const needs = ['kcat', 'python', 'kafkaTools', 'ext4'];
-export const tier = 'rotation';
+export const tier = 'full';
 export const timeoutMs = 180_000;
 
 export const run = (note: Note, context: CaseContext) => checkFrozenDirectory('ext4', note, context);

@@ -12,7 +12,7 @@ import { mountSmallDisk } from '../harness/small-disk.ts';
 export const title =
   'while the disk is full, reads, groups and topics work; writes resume when space is freed, and none is lost';
 export const needs = ['kcat', 'python', 'mount'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 export const isQuiet = true;
 

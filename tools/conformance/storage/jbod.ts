@@ -12,7 +12,7 @@ export const title =
   'replicas move between log directories under load and through kill -9, and a broker survives a failed directory';
 export const needs = ['kcat', 'python', 'kafkaTools', 'failingDisk'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const topic = 'spread';

@@ -9,7 +9,7 @@ import { expect } from '../harness/process.ts';
 export const title = 'kafka-dump-log reads segments and indexes, after SIGTERM and after kill -9 and a restart';
 export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const topic = 'dumped';

@@ -9,7 +9,7 @@ import { until } from '../harness/process.ts';
 export const title = 'the log cleaner compacts a gzip batch of 70 MB after max.message.bytes was lowered';
 export const needs = ['kcat', 'kafkaTools'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const topic = 'large';

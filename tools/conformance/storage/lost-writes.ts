@@ -11,7 +11,7 @@ import { mountXfsVolume } from '../harness/xfs-volume.ts';
 export const title = 'a broker whose volume has lost writes is not elected while another replica has the records';
 export const needs = ['kcat', 'xfs'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 280_000;
 /** A case that creates a mount namespace meanwhile would retain the failed volume, so that it could not be mounted again. */
 export const isAlone = true;

@@ -9,7 +9,7 @@ import { readProperties } from '../harness/properties.ts';
 
 export const title = 'a broker with 5,000 written partitions shuts down cleanly, and its next start recovers no log';
 export const needs = ['kcat'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 600_000;
 
 const topics = 10;

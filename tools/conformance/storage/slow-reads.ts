@@ -12,7 +12,7 @@ export const title =
   'a consumer, a follower and a timestamp lookup that wait for a slow disk do not block the event loop of the broker';
 export const needs = ['kcat', 'slowDisk', 'strace'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 150_000;
 
 /** One topic for each reader, so that none finds its records in the page cache. */

@@ -10,7 +10,7 @@ import { temporaryDirectory } from '../harness/temporary-directory.ts';
 export const title = 'stalled syncs in one log directory do not delay another';
 export const needs = ['kcat', 'failingDisk'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const topic = 'spread';

@@ -11,7 +11,7 @@ import { fetchFrom } from '../harness/secured/client-security.ts';
 export const title = 'stray directories show in health and metrics, and deleting them never touches a live replica';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 const WAIT_MS = 60_000;

@@ -12,7 +12,7 @@ import { startDirectoryStore } from '../harness/tiered-storage/test-store.ts';
 export const title =
   'a cluster is destroyed at random moments under load and restored: a copying job and a Streams count skip no input, and Connect has its connectors';
 export const needs = ['kcat', 'kafkaStreams', 'connect'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 420_000;
 export const covers = ['tools/conformance/harness/tiered-storage/'];
 

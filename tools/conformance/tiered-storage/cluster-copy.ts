@@ -15,7 +15,7 @@ import {
 export const title =
   "a cold backup that is started on the original's store only reads, also in a drill, until an operator takes the store over";
 export const needs = ['kcat'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 const EXPIRED = 'orders';

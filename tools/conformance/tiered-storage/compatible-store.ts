@@ -20,7 +20,7 @@ import {
 export const title =
   'tiering and the backup work with an S3 service that has a private CA, and implements neither If-None-Match nor DeleteObjects';
 export const needs = ['kcat', 'seaweedfs'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const topic = 'orders';

@@ -9,7 +9,7 @@ import { temporaryDirectory } from '../harness/temporary-directory.ts';
 export const title =
   'the commands in the banner of `milena dev --tiered` move records into the store and read them back';
 export const needs = [];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const isQuiet = true;
 export const timeoutMs = 120_000;
 

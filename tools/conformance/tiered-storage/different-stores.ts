@@ -16,7 +16,7 @@ export const title =
   'while one broker has another object store, no broker deletes a segment, and tiering resumes after the correction';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const topic = 'orders';

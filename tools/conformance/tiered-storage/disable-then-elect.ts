@@ -9,7 +9,7 @@ export const title =
   'after tiering is turned off, the election of a new replica loses no record, also if it has copied only the tail';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const RECORDS = 3_000;

@@ -8,7 +8,7 @@ export const title =
   'Java and librdkafka read every committed record of a tiered topic once, after kills, and again after a restore';
 export const needs = ['kcat', 'python', 'kafkaTools', 'seaweedfs'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 export const covers = ['tools/conformance/harness/tiered-storage/'];
 

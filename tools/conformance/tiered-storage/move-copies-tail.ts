@@ -15,7 +15,7 @@ export const title =
   'with follower.fetch.last.tiered.offset.enable, a new replica copies only the tail, then leads and serves committed records from offset 0';
 export const needs = ['kcat', 'python'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const topic = 'ledger';

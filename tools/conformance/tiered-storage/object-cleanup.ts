@@ -17,7 +17,7 @@ export const title =
   'retention, DeleteRecords and topic deletion remove objects from the bucket, also those of failed uploads (KAFKA-17428, KAFKA-15130)';
 export const needs = ['kcat', 'seaweedfs'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 const topic = 'expiring';

@@ -12,7 +12,7 @@ export const title = 'idempotent and transactional producers of librdkafka conti
 export const needs = ['python', 'kcat'];
 export const clusterKinds = ['quorum', 'secured'];
 export const gateClusterKinds = ['quorum'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 const TOPICS = { tiered: 'remote.storage.enable=true', compacted: 'cleanup.policy=compact' };

@@ -17,7 +17,7 @@ export const title =
   'consumers, share groups, lookups by time and the gateway read remote records, and never skip a corrupt or missing object';
 export const needs = ['kcat', 'kafkaTools', 'python', 'seaweedfs'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 const topic = 'ledger';

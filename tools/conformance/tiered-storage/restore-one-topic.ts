@@ -18,7 +18,7 @@ export const title =
   'with the default backup interval, a tiered and a compacted topic are restored under their own or another name, verified and purged';
 export const needs = ['kcat'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 export const covers = ['tools/conformance/harness/tiered-storage/'];
 

@@ -6,7 +6,7 @@ import { startS3Store } from '../harness/tiered-storage/test-store.ts';
 
 export const title = "Milena's S3 store satisfies the ObjectStore contract against SeaweedFS";
 export const needs = ['seaweedfs'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 export async function run(note: Note) {

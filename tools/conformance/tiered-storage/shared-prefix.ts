@@ -12,7 +12,7 @@ import {
 export const title =
   "a second cluster fails to start on the first one's prefix and changes nothing there, but starts on another";
 export const needs = ['kcat', 'seaweedfs'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const topic = 'first';

@@ -14,7 +14,7 @@ export const title =
   'milena restore copies a running cluster, resumes after its broker is killed, and leaves the source unchanged';
 export const needs = ['kcat', 'seaweedfs'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 export const covers = ['tools/conformance/harness/tiered-storage/'];
 

@@ -16,7 +16,7 @@ export const title =
   'producers and local reads go on while the store is down, hung, slow, throttling or rejecting credentials, and tiering resumes';
 export const needs = ['kcat', 'seaweedfs'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 300_000;
 
 const topic = 'faults';

@@ -6,7 +6,7 @@ export const title =
   'with a store that denies access or is unreachable, and with an open transaction, cluster health and milena topic describe name the cause, and are clean afterwards';
 export const needs = ['kcat', 'seaweedfs'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 400_000;
 
 /** The case admin/health-findings runs the other rows too. */

@@ -6,7 +6,7 @@ import { expectTrace, outline, withTracedCluster, type TraceExpectations } from 
 export const title = 'Jaeger shows one trace each for the failure, start, ISR change and shutdown of a broker';
 export const needs = ['kcat', 'jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const topic = 'orders';

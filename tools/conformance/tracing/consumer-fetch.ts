@@ -9,7 +9,7 @@ export const title =
   'with tracing.consumer.fetch.enable, a Fetch that returns records is a trace without its long poll';
 export const needs = ['kcat', 'jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'full';
 export const timeoutMs = 120_000;
 
 const topic = 'orders';

@@ -9,7 +9,7 @@ import { expectTrace, outline, withTracedCluster } from '../harness/tracing/trac
 export const title = 'Jaeger shows a controller election as one trace, after kill -9 and on a handover';
 export const needs = ['jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 export const covers = ['docs/concepts/kraft.md'];
 

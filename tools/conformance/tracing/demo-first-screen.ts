@@ -8,7 +8,7 @@ import { firstScreen } from '../harness/tracing/screenshots.ts';
 export const title =
   '`npm run jaeger-demo` works with Jaeger 1.31, whose first screen shows the steps of an election without the internet';
 export const needs = ['jaegerV1', 'chromium'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 export const covers = ['tools/jaeger/'];
 

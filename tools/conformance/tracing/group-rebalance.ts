@@ -9,7 +9,7 @@ import { expectTrace, outline, withTracedCluster } from '../harness/tracing/trac
 export const title = 'Jaeger shows one trace for a rebalance of a classic group, and one for that of a KIP-848 group';
 export const needs = ['kcat', 'python', 'jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const topic = 'orders';

@@ -12,7 +12,7 @@ import { ROLES, withTracedCluster } from '../harness/tracing/traced-cluster.ts';
 export const title =
   'an idle cluster with a ZooKeeper client, a consumer group member and an open console makes no spans';
 export const needs = ['kcat', 'python', 'chromium', 'jaeger'];
-export const tier = 'rotation';
+export const tier = 'full';
 export const timeoutMs = 180_000;
 
 const topic = 'idle';

@@ -9,7 +9,7 @@ import { expectTrace, outline, withTracedCluster, type TracedCluster } from '../
 export const title = 'Jaeger shows the Fetch by which each node got a metadata change, and a restart adds no spans';
 export const needs = ['jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 /** Creates a topic, and returns a trace other than `earlier` in which all of `nodes` fetch and apply a topic. */

@@ -9,7 +9,7 @@ export const title =
   'Jaeger shows the promotion of a mirror link as one trace, from the request to the metadata change';
 export const needs = ['jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const STEPS = [

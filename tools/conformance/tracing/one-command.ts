@@ -9,7 +9,7 @@ import { withDemo } from '../harness/tracing/jaeger-demo.ts';
 export const title =
   '`npm run jaeger-demo` prints links to the first traces and the leader, and Ctrl-C leaves nothing running';
 export const needs = ['jaeger'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 export const covers = ['tools/jaeger/'];
 

@@ -9,7 +9,7 @@ export const title =
   "the trace of a produce with acks=all shows each follower's Fetch and append, and the high watermark";
 export const needs = ['kcat', 'jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const topic = 'orders';

@@ -10,7 +10,7 @@ export const title =
   'the registration of a schema is one trace, through the gateway or the REST API, the registry, the leader and its follower';
 export const needs = ['jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const expectations = (operation: string) => (spans: readonly Span[]) => {

@@ -7,7 +7,7 @@ import { kafkajsSecurity } from '../harness/secured/client-security.ts';
 export const title = 'Jaeger shows one trace for a transaction, with its outcome and the markers on each broker';
 export const needs = ['jaeger'];
 export const clusterKinds = ['quorum', 'secured'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const topic = 'orders';

@@ -9,7 +9,7 @@ import { expectTrace, outline, withTracedCluster } from '../harness/tracing/trac
 
 export const title = 'a ZooKeeper write is one trace: the request, the controller, the commit and the watches it fires';
 export const needs = ['jaeger'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 180_000;
 
 const path = '/traced';

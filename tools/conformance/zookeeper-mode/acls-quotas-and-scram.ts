@@ -15,7 +15,7 @@ interface Attempt {
 export const title =
   'ZooKeeper mode enforces ACLs, quotas and SCRAM users after a failover and a restart, in the znodes of Kafka 3.9';
 export const needs = ['kcat', 'kafkaTools', 'zookeeperTools', 'kafka3'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 420_000;
 
 const set = [

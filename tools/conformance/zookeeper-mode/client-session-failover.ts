@@ -10,7 +10,7 @@ type Session = ReturnType<MilenaZookeeperClient['open']>;
 export const title =
   "Milena's ZooKeeper client keeps its session and watches while the servers of an Apache ensemble are killed";
 export const needs = ['zookeeperTools'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 const partitions = 50_000;

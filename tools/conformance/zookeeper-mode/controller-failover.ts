@@ -11,7 +11,7 @@ import { ZookeeperModeCluster } from '../harness/zookeeper-mode.ts';
 export const title =
   'kill -9 of brokers and controllers in ZooKeeper mode: no record is lost, and each controller has one successor';
 export const needs = ['kcat', 'python', 'kafkaTools', 'zookeeperTools'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 360_000;
 export const clusterKinds = ['apache-zookeeper', 'milena-zookeeper'];
 

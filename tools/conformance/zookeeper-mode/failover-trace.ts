@@ -9,7 +9,7 @@ import { expect } from '../harness/process.ts';
 export const title =
   'in ZooKeeper mode grpcurl describes the controller RPCs, and Jaeger shows a failover as one trace';
 export const needs = ['kcat', 'grpcurl', 'jaeger'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 export const clusterKinds = ['apache-zookeeper', 'milena-zookeeper'];
 

@@ -11,7 +11,7 @@ import { startZookeeperMode, type ZookeeperModeCluster } from '../harness/zookee
 export const title =
   'brokers get their ids from Apache ZooKeeper over TLS, and ACLs protect their znodes from other clients';
 export const needs = ['kcat', 'zookeeperTools'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 /** Self-signed key and certificate for localhost, used by all parties. */

@@ -10,7 +10,7 @@ import { expect, until } from '../harness/process.ts';
 export const title =
   'with all disks frozen for 10 s, a session of 6 s stays connected and keeps its lock, as on ZooKeeper';
 export const needs = ['python', 'zookeeperTools', 'ext4'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 240_000;
 
 type Disk = Awaited<ReturnType<typeof mountFreezableDisk>>;

@@ -7,7 +7,7 @@ import { expect } from '../harness/process.ts';
 export const title =
   'the locks, elections, barriers and queues of kazoo and Curator stay correct while shims and controllers are killed';
 export const needs = ['python', 'zookeeperTools'];
-export const tier = 'rotation';
+export const tier = 'full';
 export const timeoutMs = 360_000;
 
 const minuteMs = 60_000;

@@ -7,7 +7,7 @@ import { expect, until } from '../harness/process.ts';
 
 export const title = 'watches of zkCli and kazoo fire once, and no event is missed when a shim is killed';
 export const needs = ['kcat', 'python', 'zookeeperTools'];
-export const tier = 'rotation';
+export const tier = 'affected';
 export const timeoutMs = 120_000;
 
 /** The brokers' session timeout here, and what a watch may take longer. */

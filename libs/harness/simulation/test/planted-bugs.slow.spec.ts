@@ -6,7 +6,7 @@ it('gives each planted bug a unique name', () => {
 });
 
 it(
-  'catches a planted bug and prints the seed; .ci/run checks all bugs',
+  'catches a planted bug and prints the seed; .ci/run full checks all bugs',
   async () => {
     const { exitCode, lines } = await runSim('--planted', '--seeds', '100', '--bug', 'vote not persisted');
     // A line about a stale known seed may come first.

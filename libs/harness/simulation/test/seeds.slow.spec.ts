@@ -1,7 +1,7 @@
 import { PROFILES } from '../src/profiles';
 import { runSim, SIM_TIMEOUT_MS } from './run-sim';
 
-/** Enough to show that a profile works. `.ci/run` runs hundreds of fresh seeds, and the regression seeds. */
+/** Enough to show that a profile works. `.ci/run full` runs thousands of fresh seeds. */
 const SEEDS = 3;
 
 it.each(PROFILES)(
