@@ -26,10 +26,10 @@ import { History } from './history.ts';
 import { deniedConnections } from '../conformance/harness/hosts/network.ts';
 import { clock } from './report/chart.ts';
 import { reportPage } from './report/report-page.ts';
-import { runStep, waitForClients, type Period, type Run } from './run-step.ts';
+import { runStep, type Period, type Run } from './run-step.ts';
 import type { IsolatedOptions } from './run.ts';
 import { plannedMinutesOf, type Step } from './schedule.ts';
-import { RECOVERY_TIMEOUT_MS, sleepSeconds, waitFor } from './wait-for.ts';
+import { RECOVERY_TIMEOUT_MS, sleepSeconds, START_TIMEOUT_MS, waitFor, waitForFlows } from './wait-for.ts';
 
 const options: IsolatedOptions = JSON.parse(process.argv[2]!);
 const { release, steps, stopAfterMinutes = Infinity, directory, out } = options;
@@ -139,7 +139,7 @@ async function exercise() {
   clients.flows.push(...(links?.flows ?? []));
   const run = { cluster, history, timeline, print, clients, links };
   try {
-    await waitForClients(run);
+    await waitForFlows(history, clients.flows, START_TIMEOUT_MS);
     await cluster.waitUntilHealthy();
     return [...(await runSchedule(run)), ...(await audit(run)), ...(await checkDeployment(cluster, exporters))];
   } catch (error) {

@@ -86,7 +86,7 @@ async function withNodes(cluster: Cluster, events: Event[]): Promise<PlacedEvent
 }
 
 /** Waits until every client has completed work that it began after this call. */
-export function waitForClients({ history, clients }: Run) {
+function waitForClients({ history, clients }: Run) {
   return waitForFlows(history, clients.flows);
 }
 

@@ -9,7 +9,7 @@ import type { Cluster, PartitionReport } from '../cluster/cluster.ts';
 import type { Logs } from '../cluster/node.ts';
 import type { History, Entry } from '../history.ts';
 import { javaClassPath } from '../prerequisites.ts';
-import { waitForFlows } from '../wait-for.ts';
+import { START_TIMEOUT_MS, waitForFlows } from '../wait-for.ts';
 import { createBulkLimit } from './bulk-limit.ts';
 import { callGateway, GATEWAY_FLOW } from './call-gateway.ts';
 import { startPace } from './pace.ts';
@@ -122,7 +122,11 @@ export async function startClients({ cluster, variant, history, logs }: Surround
   // A cold JVM needs half a minute of CPU time to connect its clients. Beside the other clients, and at its low priority,
   // it would get that only in about two minutes.
   const java = start('java-clients', JAVA_CLIENTS);
-  await waitForFlows(history, flowsOfAll(clients.filter(({ library, output }) => library === 'java' && output)));
+  await waitForFlows(
+    history,
+    flowsOfAll(clients.filter(({ library, output }) => library === 'java' && output)),
+    START_TIMEOUT_MS,
+  );
   const programs = [java, start('librdkafka-clients', LIBRDKAFKA_CLIENTS)];
   const stops = hasGateway ? [callGateway(cluster, history), produceValidated(cluster, history)] : [];
   const send = (command: `pause-ms ${number}` | 'stop-writing' | 'audit') =>
