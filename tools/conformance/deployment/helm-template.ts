@@ -11,6 +11,7 @@ import {
   type NetworkPolicy,
   type Peer,
 } from '../harness/kubernetes/network-policies.ts';
+import { checkPodMonitors } from '../harness/kubernetes/pod-monitors.ts';
 import { helm } from '../harness/prerequisites.ts';
 import { expect, run as runCommand } from '../harness/process.ts';
 import { temporaryDirectory } from '../harness/temporary-directory.ts';
@@ -349,6 +350,7 @@ export async function run(note: Note) {
   checkScalingHook(rendered);
   await checkJoiningControllers(rendered.default!);
   await checkCustomResources();
+  await checkPodMonitors();
   await checkTieredStorage(rendered.default!);
   await checkNetworkPolicies();
   await checkRestarts(rendered.default!);
