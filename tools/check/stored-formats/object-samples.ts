@@ -45,7 +45,7 @@ function tieredSamples(): Samples {
   const times = { minTimestamp: 5, maxTimestamp: TIME, retentionTimestamp: 6 };
   const range = { name: OBJECT_NAME, ...RANGE, sizeBytes: 300, ...times };
   const segment = { ...range, lastEpoch: 2, indexBytes: 90, indexCrc: 7 };
-  const random = { ...createSeededRandom(1), bytes: (count: number) => Buffer.alloc(count, 1) };
+  const random = Object.assign(createSeededRandom(1), { bytes: (count: number) => Buffer.alloc(count, 1) });
   const log = { name: OBJECT_NAME, topicName: 'orders', startOffset: offset(11) };
   return {
     'object .index': encodeIndex(PARTITION, OBJECT_NAME, {

@@ -6,7 +6,7 @@ import type { Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 
 /** The factor by which `--patient` extends the deadlines of a case. */
-const patience = Number(process.env.CONFORMANCE_PATIENCE ?? 1);
+const timeoutFactor = Number(process.env.CONFORMANCE_TIMEOUT_FACTOR ?? 1);
 
 export interface RunOptions {
   timeoutMs?: number | undefined;
@@ -47,7 +47,7 @@ export function run(
     child.stderr?.on('data', (chunk: Buffer) => err.push(chunk));
     if (onStderrLine !== undefined && child.stderr !== null) createInterface(child.stderr).on('line', onStderrLine);
     // With `anyExit`, the timeout may be how the caller ends the command.
-    const timer = setTimeout(() => child.kill('SIGKILL'), anyExit ? timeoutMs : timeoutMs * patience);
+    const timer = setTimeout(() => child.kill('SIGKILL'), anyExit ? timeoutMs : timeoutMs * timeoutFactor);
     if (input !== undefined && child.stdin !== null) {
       child.stdin.on('error', () => {}); // a client that exits early closes its input; its exit code reports that
       if (typeof input === 'string') child.stdin.end(input);
@@ -73,11 +73,11 @@ export type Condition<Value> = () => Value | false | undefined | Promise<Value |
 
 /** Polls `condition` until it returns something other than false or undefined, and returns that value. */
 export async function until<Value>(what: string, timeoutMs: number, condition: Condition<Value>): Promise<Value> {
-  const deadline = performance.now() + timeoutMs * patience;
+  const deadline = performance.now() + timeoutMs * timeoutFactor;
   for (;;) {
     const value = await condition();
     if (value !== false && value !== undefined) return value;
-    if (performance.now() > deadline) throw new Error(`gave up after ${timeoutMs * patience} ms waiting for ${what}`);
+    if (performance.now() > deadline) throw new Error(`gave up after ${timeoutMs * timeoutFactor} ms waiting for ${what}`);
     await delay(50);
   }
 }

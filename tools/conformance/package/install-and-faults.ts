@@ -10,7 +10,7 @@ import { expect, run as runCommand } from '../harness/process.ts';
 export const title =
   'the packed milena-kafka installs and runs on three Node versions, with fault injection and the examples';
 export const needs = ['olderNodes', 'kcat'];
-export const tier = 'core';
+export const tier = 'affected';
 export const timeoutMs = 660_000;
 export const covers = [
   'tools/package/',

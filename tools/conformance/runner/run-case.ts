@@ -22,7 +22,7 @@ const NO_CLUSTER_SELECTED = {
 const WITHOUT_KAFKAJS_WARNING = '--disable-warning=TimeoutNegativeWarning';
 
 /** A patient run gives a case this many times its deadlines, so that only a hang exceeds them. */
-const PATIENCE = 5;
+const PATIENT_TIMEOUT_FACTOR = 5;
 
 /** Temporary directories of the cases in progress. */
 const inProgress = new Set<string>();
@@ -36,7 +36,7 @@ export async function runCase(
   { seed, rounds, patient }: { seed: number; rounds?: number | undefined; patient?: boolean | undefined },
 ): Promise<{ seconds: number; notes: string; error: string | undefined }> {
   const started = performance.now();
-  const patience = patient ? PATIENCE : 1;
+  const timeoutFactor = patient ? PATIENT_TIMEOUT_FACTOR : 1;
   const directory = mkdtempSync(join(tmpdir(), 'milena-case-'));
   inProgress.add(directory);
   // Files instead of pipes: a process that exits at once loses what a full pipe has not taken.
@@ -55,9 +55,9 @@ export async function runCase(
       TMPDIR: directory,
       CONFORMANCE_CASE: directory,
       CONFORMANCE_SEED: `${seed}`,
-      CONFORMANCE_PATIENCE: `${patience}`,
+      CONFORMANCE_TIMEOUT_FACTOR: `${timeoutFactor}`,
     },
-    timeout: rounds ? undefined : timeoutMs * patience,
+    timeout: rounds ? undefined : timeoutMs * timeoutFactor,
     killSignal: 'SIGKILL',
   });
   outputs.forEach(closeSync);
@@ -66,7 +66,7 @@ export async function runCase(
   const printed = readFileSync(stderr, 'utf8').trim();
   const notes = readFileSync(stdout, 'utf8').trim();
   cleanUp(directory);
-  const timeout = child.killed ? `timed out after ${(timeoutMs * patience) / 1000} s\n` : '';
+  const timeout = child.killed ? `timed out after ${(timeoutMs * timeoutFactor) / 1000} s\n` : '';
   const cause = `${timeout}${printed}`.trim() || `exited with ${code ?? signal}`;
   return { seconds: (performance.now() - started) / 1000, notes, error: code === 0 ? undefined : cause };
 }

@@ -112,12 +112,24 @@ describe('spans exported to a collector', () => {
     },
   );
 
-  it('are dropped with one warning and within a time limit if the collector is unreachable', async () => {
+  it('do not hold up the stop if the collector never responds', async () => {
+    const silent = createServer().listen(0, '127.0.0.1');
+    await once(silent, 'listening');
+    const { tracer, stop } = tracing({
+      OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${(silent.address() as AddressInfo).port}`,
+      // Without these timeouts, only the stop's own limit ends the wait.
+      OTEL_EXPORTER_OTLP_TIMEOUT: '0',
+      OTEL_BSP_EXPORT_TIMEOUT: '0',
+    });
+    tracer.startSpan('lost').end();
+    await expect(stop()).resolves.toBeUndefined();
+    silent.close().closeAllConnections();
+  });
+
+  it('are dropped with one warning if the collector is unreachable', async () => {
     const { tracer, stop, lines } = tracing({ OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:1' });
     for (let count = 0; count < 5_000; count++) tracer.startSpan('lost').end();
-    const before = performance.now();
     await stop();
-    expect(performance.now() - before).toBeLessThan(3_000);
     expect(lines.filter(({ message }) => message.startsWith('failed to export traces')).length).toBeLessThanOrEqual(1);
   });
 

@@ -30,7 +30,7 @@ export function readScanCheckpoint({ disk }: Platform, directory: string): ScanP
 
 /** Persists the progress of a log directory. A failure is only logged: it costs a repeated scan after a restart. */
 export async function writeScanCheckpoint(
-  { disk, logger, path: directory }: LogDirectoryOptions,
+  { disk, logger, path: directory }: Pick<LogDirectoryOptions, 'disk' | 'logger' | 'path'>,
   { beganMs, last }: ScanProgress,
 ): Promise<void> {
   const position = last === undefined ? '' : `${last.partition} ${last.baseOffset}\n`;
