@@ -283,7 +283,7 @@ async function encode(path: string, options: { readonly valueSchema: string }): 
   for await (const lines of readLines(Readable.from([readFileSync(path)]))) {
     const { records, failure } = await encoder(lines);
     // Standard input has no name.
-    if (failure) throw new Error(failure.message.replace(/^line (\d+): value/, `${path}:$1`));
+    if (failure) throw new Error(failure.message.replace(/^line (\d+)/, `${path}:$1`));
     values.push(...records.map(({ value }) => value));
   }
   return values;

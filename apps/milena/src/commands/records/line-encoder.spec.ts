@@ -1,4 +1,3 @@
-import { capturing } from '../../../test/command-outcome';
 import { createLineEncoder, type EncoderOptions } from './line-encoder';
 
 async function encode(options: Partial<EncoderOptions>, ...lines: string[]) {
@@ -27,10 +26,14 @@ describe('the line encoder', () => {
     });
   });
 
-  it('produces empty lines and other bytes unchanged if it does not encode, and warns once', async () => {
-    const lines = ['', '\0a', 'gr\xfcn', '\xff'];
-    const { result, text } = await capturing(process.stderr, () => encode({}, ...lines));
-    expect(result).toEqual({ records: lines.map((line) => [undefined, line]), failure: undefined });
-    expect(text).toMatch(/^[^\n]*line 3 is not UTF-8[^\n]*\n$/);
+  it.each([
+    ['Latin-1', 'gr\xfcn'],
+    ['UTF-16', '\xff\xfea\0'],
+    ['UTF-16 without a byte order mark', 'a\0'],
+  ])('produces an empty line if it does not encode, and stops at a line in %s', async (_, line) => {
+    expect(await encode({}, '', line, 'b')).toEqual({
+      records: [[undefined, '']],
+      failure: 'line 2: not UTF-8 text; save the file as UTF-8; this and later lines are not produced',
+    });
   });
 });

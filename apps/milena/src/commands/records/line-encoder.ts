@@ -1,12 +1,10 @@
-import { isUtf8 } from 'node:buffer';
 import { CommandFailure } from '@milena/cli-runtime';
 import type { RegistryFlags } from '@milena/cli-runtime/kafka';
-import { failure, success, type Result } from '@milena/model';
+import { success, type Result } from '@milena/model';
 import { decodeText, InvalidText } from '@milena/model/text';
 import type { SchemaEngine } from '@milena/platform';
 import { encodeData, type DataEncoding, type RecordPart } from '@milena/record-serde';
 import { createSchemaEngine } from '@milena/schema-formats';
-import { printWarnings } from '../print-warnings';
 import { readSchemaFile } from './read-schema-file';
 import { schemaSourceOf } from './schema-source';
 
@@ -39,7 +37,6 @@ export async function createLineEncoder(topic: string, options: EncoderOptions):
   // A blank line has no key, and is no JSON value or integer, so skipping it loses nothing.
   const skipsBlank = options.keySeparator !== undefined || valueEncoding !== undefined;
   let lineCount = 0;
-  let hasWarned = false;
   return async (lines) => {
     const parts = lines
       .map((line) => ({ line, lineNumber: (lineCount += 1) }))
@@ -59,19 +56,15 @@ export async function createLineEncoder(topic: string, options: EncoderOptions):
     );
     const records: KeyAndValue[] = [];
     for (const [index, { lineNumber, line, ...part }] of parts.entries()) {
-      const failed = (problem: string) => ({ records, failure: lineFailure(lineNumber, problem) });
+      const failed = (reason: string) => ({ records, failure: lineFailure(lineNumber, reason) });
+      const problem = textProblem(line);
+      if (problem !== undefined) return failed(problem);
       if (options.keySeparator !== undefined && part.key === undefined)
         return failed(`no key separator ${JSON.stringify(options.keySeparator)} found`);
       const key = keys[index];
       const value = values[index] ?? success(part.value);
       if (key?.ok === false) return failed(`key: ${key.error.message}`);
       if (!value.ok) return failed(`value: ${value.error.message}`);
-      if (!hasWarned && !isUtf8(line)) {
-        hasWarned = true;
-        printWarnings([
-          `line ${lineNumber} is not UTF-8 and is produced as bytes; if it is text, save the file as UTF-8`,
-        ]);
-      }
       records.push({ ...(key && { key: key.value }), value: value.value });
     }
     return { records };
@@ -108,22 +101,18 @@ async function encodeAll(
   parts: readonly Buffer[],
 ): Promise<Result<Buffer>[]> {
   if (encoding === undefined || parts.length === 0) return parts.map(success);
-  const texts = parts.map(textOf);
-  const encoded = await encodeData(
-    engine,
-    encoding,
-    texts.map((text) => (text.ok ? text.value : '')),
-  );
-  if (!encoded.ok) return parts.map(() => encoded);
-  return encoded.value.map((each, index) => (texts[index]?.ok === false ? texts[index] : each));
+  const encoded = await encodeData(engine, encoding, parts.map(String));
+  return encoded.ok ? [...encoded.value] : parts.map(() => encoded);
 }
 
-function textOf(bytes: Buffer): Result<string> {
+/** Lines are text. In any other bytes, such as UTF-16, a line break may be part of a record. */
+function textProblem(line: Buffer): string | undefined {
   try {
-    return success(decodeText(bytes, 'standard input'));
+    decodeText(line, 'standard input');
+    return undefined;
   } catch (error) {
     if (!(error instanceof InvalidText)) throw error;
-    return failure('INVALID_RECORD', error.problem);
+    return error.problem;
   }
 }
 
