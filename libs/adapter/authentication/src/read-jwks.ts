@@ -59,7 +59,9 @@ function get(url: URL, options: RequestOptions): Promise<IncomingMessage> {
     request.on('error', ({ message, code = '' }: NodeJS.ErrnoException) => {
       // If the host has several addresses, the error has a code but no message.
       const reason = options.signal?.aborted ? `${url.host} did not respond in time` : message || code;
-      const hint = UNKNOWN_CA.test(code) ? '; set ssl.truststore.location in the options of sasl.jaas.config' : '';
+      const hint = UNKNOWN_CA.test(code)
+        ? '; set ssl.truststore.location in the options of listener.name.<listener>.oauthbearer.sasl.jaas.config'
+        : '';
       reject(new Error(reason + hint));
     });
   });
