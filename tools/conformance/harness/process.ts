@@ -77,7 +77,8 @@ export async function until<Value>(what: string, timeoutMs: number, condition: C
   for (;;) {
     const value = await condition();
     if (value !== false && value !== undefined) return value;
-    if (performance.now() > deadline) throw new Error(`gave up after ${timeoutMs * timeoutFactor} ms waiting for ${what}`);
+    if (performance.now() > deadline)
+      throw new Error(`gave up after ${timeoutMs * timeoutFactor} ms waiting for ${what}`);
     await delay(50);
   }
 }
