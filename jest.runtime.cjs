@@ -9,7 +9,7 @@ let compile;
 require.extensions['.ts'] = (module, file) => {
   module._compile(compile(file), file, 'commonjs');
   // swc exports getters, which each call would pass, once more for every re-export. No export is ever reassigned.
-  module.exports = { __esModule: true, ...module.exports };
+  module.exports = Object.defineProperty({ ...module.exports }, '__esModule', { value: true });
 };
 
 registerHooks({

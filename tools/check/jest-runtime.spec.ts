@@ -10,12 +10,12 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Both files have this text, so their order does not matter. */
 const SPEC = `
-import { loadedAt } from './shared';
+import * as shared from './shared';
 interface Unused {}
 it('starts clean', async () => {
   expect(process.env.LEFT_BEHIND).toBeUndefined();
   await new Promise((resolve) => setTimeout(resolve, 5));
-  console.error('loaded at', loadedAt);
+  console.error('loaded at', ...Object.values(shared));
 });
 it('throws', () => { throw new Error('here'); });
 it('hangs', () => new Promise(() => {}), 1);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { loadConfig } from '@milena/config';
-import { encodeMetadataRecord, type MetadataRecord } from '@milena/metadata';
+import { encodeMetadataRecord, METADATA_VERSION_MIN, type MetadataRecord } from '@milena/metadata';
 import { ZERO_UUID } from '@milena/model';
 import { noMeter, noTracer, silentLogger } from '@milena/platform';
 import { createNodePlatform, reservePort } from '@milena/platform-node';
@@ -103,6 +103,7 @@ describe('a shim process', () => {
       const { lastOffset } = appended.value;
       await until(() => (driver.highWatermark() ?? 0) > lastOffset);
     };
+    await append([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: METADATA_VERSION_MIN }]);
     quorum = { driver, server, append };
     return quorum;
   }
