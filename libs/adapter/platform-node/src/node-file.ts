@@ -35,6 +35,10 @@ export class NodeFile implements DiskFile {
     });
   }
 
+  peek(target: Buffer, position: number): number {
+    return this.pread(target, position);
+  }
+
   async read(target: Buffer, position: number): Promise<number> {
     this.#checkOpen('read');
     this.#callsInFlight += 1;

@@ -80,6 +80,8 @@ export interface DiskFile {
    * the end of the file.
    */
   pread(target: Buffer, position: number): number;
+  /** Like `pread`, if this process has the bytes in memory. Otherwise returns undefined, and never waits for the disk. */
+  peek(target: Buffer, position: number): number | undefined;
   /**
    * Like `pread`, but off the event loop, for data that may not be in the page cache. The caller must not use `target`
    * until the promise settles. Closing the file does not affect a read in flight. Rejects with DiskError.

@@ -45,6 +45,10 @@ export class PooledFile implements DiskFile, PoolMember {
     return this.#opened().pread(target, position);
   }
 
+  peek(target: Buffer, position: number): number | undefined {
+    return this.#opened().peek(target, position);
+  }
+
   async read(target: Buffer, position: number): Promise<number> {
     return this.#opened().read(target, position);
   }

@@ -295,6 +295,7 @@ export class MemoryDisk implements Disk {
       },
       cachedFrom: () => 0,
       pread,
+      peek: pread,
       read: async (target, position) => {
         const bytes = pread(target, position);
         if (this.options.readLatencyMs === undefined && this.#stalled === undefined) return bytes;

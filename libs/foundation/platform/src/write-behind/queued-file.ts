@@ -58,6 +58,13 @@ export class QueuedFile implements DiskFile, UncachedFile {
     return this.owner.uncached.read(this, wanted, position);
   }
 
+  peek(target: Buffer, position: number): number | undefined {
+    if (!this.owner.isStarted) return this.pread(target, position);
+    this.#check('peek');
+    const wanted = this.#withinFile(target, position);
+    return wanted.length === 0 || this.node.cache.read(wanted, position) ? wanted.length : undefined;
+  }
+
   async read(target: Buffer, position: number): Promise<number> {
     this.#check('read');
     const wanted = this.#withinFile(target, position);

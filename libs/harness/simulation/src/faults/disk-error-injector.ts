@@ -62,6 +62,10 @@ export class DiskErrorInjector {
         this.#failRead(file.path);
         return file.read(target, position);
       },
+      peek: (target, position) => {
+        this.#failRead(file.path);
+        return this.decay.read(file, target, position);
+      },
       pread: (target, position) => {
         this.#failRead(file.path);
         return this.decay.read(file, target, position);

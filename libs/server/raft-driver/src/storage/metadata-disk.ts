@@ -102,6 +102,7 @@ export class MetadataDisk {
       size: () => file.size(),
       cachedFrom: () => file.cachedFrom(),
       pread: (target, position) => file.pread(target, position),
+      peek: (target, position) => file.peek(target, position),
       read: (target, position) => file.read(target, position),
       pwrite: (source, position) => this.#changed(() => file.pwrite(source, position)),
       truncate: (size) => this.#changed(() => file.truncate(size)),
