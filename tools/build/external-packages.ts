@@ -16,6 +16,7 @@ export const externalPackages = [
   'rocksdb-native',
   'snappy',
   'lz4-napi',
+  'koffi',
   'node-forge',
   'jks-js',
 ];

@@ -8,7 +8,7 @@ import { SERVICES } from '../build/services.ts';
 export const { version }: { version: string } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
 /** Every bundle refers to these packages, because all services share one platform adapter. Only a broker loads them. */
-const BROKER_PACKAGES = ['rocksdb-native', 'snappy', 'lz4-napi'];
+const BROKER_PACKAGES = ['rocksdb-native', 'snappy', 'lz4-napi', 'koffi'];
 
 export interface Archive {
   /** The name in the file name, and of the sample configuration. */
