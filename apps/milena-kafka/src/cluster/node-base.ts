@@ -60,7 +60,7 @@ export async function createNodeBase(around: ClusterEnvironment, { nodeId, serve
     tracer: noTracer,
     meter: noMeter,
     random: createNodeRandom(),
-    writeBehind: undefined,
+    diskWriter: undefined,
     stateStores: createMemoryStateStores(),
     compressor: createNodeCompressor(PORTABLE_CODECS),
     logger: stderrLogger(options.log, { node: nodeId }),

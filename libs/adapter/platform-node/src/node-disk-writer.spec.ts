@@ -1,44 +1,53 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { noMeter, noTracer, openDiskQueue, silentLogger, type QueuedDisk } from '@milena/platform';
-import { createNodePlatform } from './node-platform';
+import { FilePool, type BatchOutcome, type DiskChange, type DiskWriter, type FileSlot } from '@milena/platform';
+import { NodeDiskWriter } from './node-disk-writer';
 
 describe('the writer thread of a directory', () => {
   let root: string;
-  let opened: QueuedDisk | undefined;
+  let writer: DiskWriter;
 
-  function start(): QueuedDisk {
-    const platform = createNodePlatform({ logger: silentLogger, tracer: noTracer, meter: noMeter });
-    opened = openDiskQueue(platform, { root, bufferBytes: 4096 });
-    opened.queue.start();
-    return opened;
-  }
+  const execute = (changes: readonly DiskChange[]) =>
+    new Promise<BatchOutcome>((resolve) => writer.execute(() => changes, resolve));
+  const slotOf = (name: string): FileSlot => ({ path: join(root, name), file: undefined });
+  const create = (slot: FileSlot): DiskChange => ({
+    kind: 'open',
+    slot,
+    path: slot.path,
+    options: { create: true, exclusive: true },
+  });
 
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), 'milena-writer-'));
+    writer = new NodeDiskWriter(root, new FilePool(8));
   });
   afterEach(async () => {
-    await opened?.queue.close();
+    await writer.close();
     rmSync(root, { recursive: true, force: true });
   });
 
   it('executes every kind of change, in order', async () => {
-    const { disk, queue } = start();
-    for (const dir of ['a', 'gone']) disk.makeDirectory(`${root}/${dir}`);
-    for (const name of ['gone/x', 'a/gone']) disk.open(`${root}/${name}`, { create: true }).close();
-    const file = disk.open(`${root}/a/ü.tmp`, { create: true });
-    file.pwrite(Buffer.from('x'.repeat(10_000)), 0);
-    file.truncate(3);
-    file.pwrite(Buffer.from('yz'), 3);
-    file.close();
-    disk.setModifiedMs(`${root}/a/ü.tmp`, 86_400_000);
-    disk.makeReadOnly(`${root}/a/ü.tmp`);
-    disk.rename(`${root}/a/ü.tmp`, `${root}/a/log`);
-    disk.removeFile(`${root}/a/gone`);
-    disk.removeDirectory(`${root}/gone`);
-    expect(readdirSync(root)).toEqual([]);
-    await queue.drained();
+    const buffer = writer.allocate(8).fill('xxxxxxyz');
+    const slot = slotOf('a/ü.tmp');
+    const others = ['gone/x', 'a/gone'].map(slotOf);
+    const changes: DiskChange[] = [
+      { kind: 'makeDirectory', path: `${root}/a` },
+      { kind: 'makeDirectory', path: `${root}/gone` },
+      ...others.flatMap((other): DiskChange[] => [create(other), { kind: 'close', slot: other }]),
+      create(slot),
+      { kind: 'pwrite', slot, buffer, start: 0, length: 6, position: 0 },
+      { kind: 'truncate', slot, size: 3 },
+      { kind: 'pwrite', slot, buffer, start: 6, length: 2, position: 3 },
+      { kind: 'close', slot },
+      { kind: 'setModifiedMs', path: slot.path, wallMs: 86_400_000 },
+      { kind: 'makeReadOnly', path: slot.path },
+      { kind: 'rename', path: slot.path, to: `${root}/a/log` },
+      { kind: 'removeFile', path: `${root}/a/gone` },
+      { kind: 'removeFile', path: `${root}/a/missing` },
+      { kind: 'removeDirectory', path: `${root}/gone` },
+    ];
+    expect(await execute(changes)).toEqual({ count: changes.length, error: undefined });
     const { mtimeMs, mode } = statSync(`${root}/a/log`);
     expect({
       names: readdirSync(root, { recursive: true }),
@@ -49,51 +58,42 @@ describe('the writer thread of a directory', () => {
   });
 
   it('executes 10,000 changes of one turn, and leaves no descriptor open', async () => {
-    const { disk, queue } = start();
-    disk.makeDirectory(`${root}/a`);
-    await queue.drained();
-    const files = ['x', 'y'].map((name) => disk.open(`${root}/a/${name}`, { create: true }));
-    for (let at = 0; at < 5000; at += 1) for (const file of files) file.pwrite(Buffer.of(at % 256), at);
-    await Promise.all(files.map((file) => file.fdatasync()));
-    for (const file of files) file.close();
-    await queue.drained();
-    expect(readFileSync(`${root}/a/y`)).toEqual(Buffer.from(Array.from({ length: 5000 }, (_, at) => at % 256)));
+    const buffer = writer.allocate(10_000).fill('0123456');
+    const slot = slotOf('log');
+    const writes = [...buffer.keys()].map((start): DiskChange => ({
+      kind: 'pwrite',
+      slot,
+      buffer,
+      start,
+      length: 1,
+      position: start,
+    }));
+    await execute([create(slot), ...writes, { kind: 'close', slot }]);
+    expect(readFileSync(slot.path, 'latin1')).toBe(buffer.toString('latin1'));
     if (process.platform !== 'linux') return;
     const isOurs = (fd: string) => statSync(`/proc/self/fd/${fd}`, { throwIfNoEntry: false })?.ino === inode;
-    const inode = statSync(`${root}/a/y`).ino;
+    const inode = statSync(slot.path).ino;
     expect(readdirSync('/proc/self/fd').filter(isOurs)).toEqual([]);
   });
 
-  it('reads a file whose rename and opening are queued or in flight', async () => {
-    writeFileSync(`${root}/0`, 'text');
-    const { disk, queue } = start();
-    for (let round = 0; round < 40; round += 1) {
-      disk.rename(`${root}/${round}`, `${root}/${round + 1}`);
-      const file = disk.open(`${root}/${round + 1}`);
-      if (round % 2 === 1) await new Promise(setImmediate);
-      const bytes = Buffer.alloc(4);
-      expect(bytes.toString('utf8', 0, file.pread(bytes, 0))).toBe('text');
-      file.close();
-    }
-    await queue.drained();
-    expect(readdirSync(root)).toEqual(['40']);
-  });
-
-  it('reports the code, path and operation of a failed change', async () => {
-    const { disk, queue } = start();
+  it('stops at a failed change, and reports its code, path and operation', async () => {
     writeFileSync(`${root}/foreign`, 'text');
-    disk.open(`${root}/foreign`, { create: true }).close();
-    await queue.drained();
-    expect(queue.failure).toMatchObject({ code: 'EEXIST', path: `${root}/foreign`, operation: 'open' });
+    const outcome = await execute([
+      { kind: 'makeDirectory', path: `${root}/before` },
+      create(slotOf('foreign')),
+      { kind: 'makeDirectory', path: `${root}/after` },
+    ]);
+    expect(outcome).toMatchObject({ count: 1, error: { code: 'EEXIST', path: `${root}/foreign`, operation: 'open' } });
+    expect(readdirSync(root)).toEqual(['before', 'foreign']);
   });
 
-  (process.platform === 'linux' ? it : it.skip)('retains a write for which the device has no space', async () => {
-    symlinkSync('/dev/full', `${root}/full`);
-    const { disk, queue } = start();
-    const file = disk.open(`${root}/full`);
-    file.pwrite(Buffer.from('text'), 0);
-    await expect(file.fdatasync()).rejects.toMatchObject({ code: 'ENOSPC', isOutOfSpace: true });
-    expect(queue).toMatchObject({ failure: undefined, queuedBytes: 4 });
-    file.close();
+  (process.platform === 'linux' ? it : it.skip)('reports a write for which the device has no space', async () => {
+    const slot: FileSlot = { path: '/dev/full', file: undefined };
+    const outcome = await execute([
+      { kind: 'open', slot, path: slot.path, options: {} },
+      { kind: 'pwrite', slot, buffer: writer.allocate(4), start: 0, length: 4, position: 0 },
+    ]);
+    slot.file?.close();
+    expect(outcome).toMatchObject({ count: 1, error: { code: 'ENOSPC', isOutOfSpace: true } });
   });
 });

@@ -10,9 +10,10 @@ import {
   type DiskWriter,
   type FileSlot,
   type FileStatus,
+  type FilePool,
 } from '@milena/platform';
 import { diskCall, diskError } from './disk-call';
-import { FILE_MODE, openFlags, spaceOf } from './node-disk';
+import { FILE_MODE, openFlags, spaceOf, nodeDisk } from './node-disk';
 import { NodeFile } from './node-file';
 
 /** The numbers by which a batch describes each of its changes: the kind, a descriptor and up to four arguments. */
@@ -99,6 +100,7 @@ interface Batch {
 
 /** The `DiskWriter` of the real file system: a worker thread, which starts with the first batch. */
 export class NodeDiskWriter implements DiskWriter {
+  readonly target = nodeDisk;
   readonly #state = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
   readonly #fields = new Float64Array(new SharedArrayBuffer(CHANGES_MAX * FIELDS * Float64Array.BYTES_PER_ELEMENT));
   readonly #bufferIds = new Map<Buffer, number>();
@@ -108,7 +110,10 @@ export class NodeDiskWriter implements DiskWriter {
   #batch: Batch | undefined;
 
   /** `root` names the thread. */
-  constructor(private readonly root: string) {}
+  constructor(
+    private readonly root: string,
+    readonly pool: FilePool,
+  ) {}
 
   allocate(bytes: number): Buffer {
     const buffer = Buffer.from(new SharedArrayBuffer(bytes));

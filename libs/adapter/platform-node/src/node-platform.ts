@@ -1,12 +1,4 @@
-import {
-  createWriteBehindDisk,
-  FilePool,
-  limitOpenFiles,
-  type Logger,
-  type Meter,
-  type Platform,
-  type Tracer,
-} from '@milena/platform';
+import { FilePool, limitOpenFiles, type Logger, type Meter, type Platform, type Tracer } from '@milena/platform';
 import { NATIVE_CODECS } from './compression/native-codecs';
 import { nodeClock } from './node-clock';
 import { createNodeCompressor } from './compression/node-compressor';
@@ -32,19 +24,12 @@ export interface NodePlatformOptions {
 /** Creates the `Platform` of a real process: system clock, timers, file system, RocksDB and native codecs. */
 export function createNodePlatform({ logger, tracer, meter }: NodePlatformOptions): Platform {
   const pool = new FilePool(Math.min(LOG_FILES_MAX, Math.floor(openFilesLimit() * LOG_FILES_SHARE)));
-  const ports = { target: nodeDisk, pool, clock: nodeClock, timers: nodeTimers, logger };
   return {
     clock: nodeClock,
     timers: nodeTimers,
     random: createNodeRandom(),
     disk: limitOpenFiles(nodeDisk, pool),
-    writeBehind: (options) =>
-      createWriteBehindDisk({
-        onBlockingRead: undefined,
-        ...ports,
-        ...options,
-        writer: new NodeDiskWriter(options.root),
-      }),
+    diskWriter: (root) => new NodeDiskWriter(root, pool),
     stateStores: createRocksDbStateStores({ logger }),
     compressor: createNodeCompressor(NATIVE_CODECS),
     logger,

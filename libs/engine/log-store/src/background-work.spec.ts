@@ -1,5 +1,4 @@
 import { producerId } from '@milena/model';
-import { createWriteBehindDisk, FilePool, silentLogger } from '@milena/platform';
 import { createMemoryDisk, createMemoryDiskWriter, createVirtualTime } from '@milena/platform/testing';
 import { encodeTransactionMarker } from '@milena/record-batch';
 import { compact, later, TableWriter } from './testing/keyed-log';
@@ -32,11 +31,8 @@ async function started(write: (log: PartitionLog) => unknown, config: LogConfig 
   const before = await openDirectory(disk, time, { config });
   await write(valueOf(before.getOrCreate(ORDERS, TOPIC_ID)));
   await before.close();
-  const writer = createMemoryDiskWriter({ disk, timers, latencyMs: () => 1 });
-  const ports = { target: disk, writer, pool: new FilePool(1000), clock, timers, logger: silentLogger };
-  const writeBehind = (options: { root: string; bufferBytes: number }) =>
-    createWriteBehindDisk({ onBlockingRead: undefined, ...ports, ...options });
-  const directory = await time.resolve(openDirectory(disk, time, { config, writeBehind }));
+  const diskWriter = () => createMemoryDiskWriter({ disk, timers, latencyMs: () => 1 });
+  const directory = await time.resolve(openDirectory(disk, time, { config, diskWriter }));
   return { time, disk, directory, queue: directory.queue, log: directory.get(ORDERS)! };
 }
 

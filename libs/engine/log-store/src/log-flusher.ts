@@ -1,5 +1,6 @@
+import type { DiskQueue } from '@milena/disk-queue';
 import { minOffset, type Offset } from '@milena/model';
-import { DiskError, type Disk, type DiskQueue } from '@milena/platform';
+import { DiskError, type Disk } from '@milena/platform';
 import type { LeaderEpochCache } from '@milena/replication';
 import { markFailedSync } from './checkpoints/failed-sync';
 import { formatLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';

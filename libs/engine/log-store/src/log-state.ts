@@ -1,5 +1,5 @@
+import type { DiskQueue } from '@milena/disk-queue';
 import type { Offset } from '@milena/model';
-import type { DiskQueue } from '@milena/platform';
 import type { LeaderEpochCache, ProducerState } from '@milena/replication';
 import type { SupersededSegments } from './compaction/superseded-segments';
 import type { DiskReads } from './disk-reads/disk-reads';

@@ -14,7 +14,7 @@ async function openDirectory(disk: MemoryDisk): Promise<LogDirectory> {
   const { clock, timers } = createVirtualTime();
   const random = createSeededRandom(1);
   const options = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL };
-  return valueOf(await openLogDirectory({ writeBehind: undefined, ...options, meter: noMeter, verify: undefined }));
+  return valueOf(await openLogDirectory({ diskWriter: undefined, ...options, meter: noMeter, verify: undefined }));
 }
 
 async function created(disk: MemoryDisk): Promise<{ directory: LogDirectory; log: PartitionLog }> {

@@ -1,5 +1,5 @@
+import { inlineQueue } from '@milena/disk-queue';
 import { ZERO_OFFSET, type Uuid } from '@milena/model';
-import { inlineQueue } from '@milena/platform';
 import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';

@@ -1,5 +1,6 @@
+import { inlineQueue } from '@milena/disk-queue';
 import { invariant, minOffset, ZERO_OFFSET } from '@milena/model';
-import { DiskError, inlineQueue, type Disk } from '@milena/platform';
+import { DiskError, type Disk } from '@milena/platform';
 import { SupersededSegments } from './compaction/superseded-segments';
 import { loadLog } from './load-log';
 import { DiskReads } from './disk-reads/disk-reads';

@@ -1,6 +1,7 @@
 import type { LazyBytes } from '@milena/bytes';
+import type { DiskQueue } from '@milena/disk-queue';
 import type { Failure, Offset, TimestampMs, TopicPartition, Uuid } from '@milena/model';
-import type { Clock, Disk, DiskQueue, Logger, Timers } from '@milena/platform';
+import type { Clock, Disk, Logger, Timers } from '@milena/platform';
 import type { DiskReads } from './disk-reads/disk-reads';
 import type { LogConfig } from './log-config';
 import type { RecoveryRules } from './recovery-rules';

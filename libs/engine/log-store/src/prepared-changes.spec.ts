@@ -1,5 +1,6 @@
+import { openDiskQueue } from '@milena/disk-queue';
 import { producerId, timestampMs } from '@milena/model';
-import { createWriteBehindDisk, FilePool, silentLogger } from '@milena/platform';
+import { silentLogger } from '@milena/platform';
 import {
   createMemoryDisk,
   createMemoryDiskWriter,
@@ -33,9 +34,9 @@ function queuedLog(overrides: Partial<PartitionLogOptions> = {}, memory?: Memory
   const { clock, timers } = time;
   const target = memory ?? createMemoryDisk({ clock, timers });
   target.makeDirectory('/data');
-  const writer = createMemoryDiskWriter({ disk: target, timers });
-  const parts = { target, writer, pool: new FilePool(100), clock, timers, logger: silentLogger };
-  const { disk, queue } = createWriteBehindDisk({ onBlockingRead: undefined, ...parts, root: '/data', bufferBytes });
+  const diskWriter = () => createMemoryDiskWriter({ disk: target, timers });
+  const ports = { disk: target, diskWriter, clock, timers, logger: silentLogger };
+  const { disk, queue } = openDiskQueue(ports, { root: '/data', bufferBytes });
   const log = open(target, { disk, queue, timers, ...overrides });
   queue.start();
   /** Waits until `prepare` has nothing left to do, and returns how often it had. */

@@ -1,5 +1,6 @@
+import type { DiskQueue } from '@milena/disk-queue';
 import { minOffset, type Offset } from '@milena/model';
-import type { DiskError, DiskQueue } from '@milena/platform';
+import type { DiskError } from '@milena/platform';
 
 /** The appends of one log that are still in the queue of its log directory. */
 export class UnwrittenAppends {

@@ -11,15 +11,16 @@ export { DiskError, type Disk, type DiskFile, type DiskLock, type DiskSpace, typ
 export { FilePool } from './file-pool';
 export { limitOpenFiles } from './limit-open-files';
 export {
-  inlineQueue,
-  openDiskQueue,
+  applyChange,
+  type BatchOutcome,
+  type DiskChange,
   type DiskPlatform,
-  type DiskQueue,
-  type DiskQueueOptions,
-  type QueuedDisk,
-} from './write-behind/disk-queue';
-export type { BatchOutcome, DiskChange, DiskWriter, FileSlot, FileStatus } from './write-behind/disk-writer';
-export { createWriteBehindDisk } from './write-behind/write-behind-disk';
+  type DiskWrite,
+  type DiskWriter,
+  type FileSlot,
+  type FileStatus,
+  type QueueProgress,
+} from './disk-writer';
 export {
   MAX_RANGE_ENTRIES,
   StateStoreError,

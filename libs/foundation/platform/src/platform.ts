@@ -6,7 +6,7 @@ import type { Random } from './random';
 import type { StateStores } from './state-store';
 import type { Timers } from './timers';
 import type { Tracer } from './tracer';
-import type { DiskPlatform } from './write-behind/disk-queue';
+import type { DiskPlatform } from './disk-writer';
 
 /** All of a server's access to the outside world, apart from its RPC channels. The composition root injects it once. */
 export interface Platform extends DiskPlatform {

@@ -171,7 +171,7 @@ export class Machine {
     const target = this.#diskOf(incarnation);
     const pool = new FilePool(OPEN_FILES_MAX);
     this.#writers = this.#createWriters({ clock, timers, target, pool, random: random.fork('writers') });
-    const disks = { disk: limitOpenFiles(target, pool), writeBehind: this.#writers?.writeBehind };
+    const disks = { disk: limitOpenFiles(target, pool), diskWriter: this.#writers?.diskWriter };
     const outputs = { logger, tracer: noTracer, meter: noMeter };
     const platform: Platform = {
       clock,

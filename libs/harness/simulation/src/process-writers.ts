@@ -1,17 +1,7 @@
-import {
-  createWriteBehindDisk,
-  type Disk,
-  type DiskQueue,
-  type DiskQueueOptions,
-  type DiskWriter,
-  type FilePool,
-  type Platform,
-  type QueuedDisk,
-} from '@milena/platform';
+import type { Disk, DiskWriter, FilePool, Platform, QueueProgress } from '@milena/platform';
 import { createMemoryDiskWriter, type MemoryDisk, type SeededRandom } from '@milena/platform/testing';
 import { ExpectedFiles } from './expected-files';
 import type { QueuedWrites } from './queued-writes';
-import { withMethods } from './with-methods';
 import type { World } from './world';
 
 const EXECUTED = 'W2 the writer executes what was queued';
@@ -35,7 +25,7 @@ export interface ProcessWritersOptions extends Pick<Platform, 'clock' | 'timers'
 /** The writer threads of one process. Checks W2. */
 export class ProcessWriters {
   /** The trees with a queue. A tree comes before the one that contains it. */
-  #trees: readonly { readonly expected: ExpectedFiles; readonly queue: DiskQueue }[] = [];
+  #trees: readonly { readonly expected: ExpectedFiles; readonly queue: QueueProgress }[] = [];
 
   constructor(private readonly options: ProcessWritersOptions) {}
 
@@ -49,34 +39,40 @@ export class ProcessWriters {
     return this.#trees.find(({ expected }) => `${path}/`.startsWith(`${expected.root}/`))?.expected.disk;
   }
 
-  /** Implements `Platform.writeBehind`. */
-  readonly writeBehind = (tree: DiskQueueOptions): QueuedDisk => {
-    const { world, host, disk, target, pool, clock, timers, logger } = this.options;
-    const expected = new ExpectedFiles(disk, tree.root, clock, (path) =>
+  /** Implements `Platform.diskWriter`. */
+  readonly diskWriter = (root: string): DiskWriter => {
+    const { world, host, disk, clock } = this.options;
+    const expected = new ExpectedFiles(disk, root, clock, (path) =>
       world.report(EXECUTED, `${host}: a sync of ${path} has overtaken its writes`),
     );
     let comparedAtMs = -Infinity;
+    let queue: QueueProgress;
     const writer = this.#createWriter((report) => {
-      const { queue } = queued;
       if (queue.queuedBytes >= queue.bytesMax) world.mark('a write buffer was full');
       report();
       if (queue.written < queue.queued || world.time.nowMs() < comparedAtMs + COMPARE_EVERY_MS) return;
       comparedAtMs = world.time.nowMs();
       this.#compare(expected);
     });
-    const { onBlockingRead } = world;
-    const queued = createWriteBehindDisk({ ...tree, target, writer, pool, clock, timers, logger, onBlockingRead });
-    const trees = [{ expected, queue: queued.queue }, ...this.#trees];
-    this.#trees = trees.sort((left, right) => right.expected.root.length - left.expected.root.length);
-    return { disk: expected.follow(queued.disk), queue: queued.queue };
+    return {
+      ...writer,
+      onBlockingRead: () => world.onBlockingRead?.(),
+      intercept: (queued, progress) => {
+        queue = progress;
+        const trees = [{ expected, queue }, ...this.#trees];
+        this.#trees = trees.sort((left, right) => right.expected.root.length - left.expected.root.length);
+        return expected.follow(queued);
+      },
+    };
   };
 
   /** `onBatch` is called after each batch, and must call `report` to pass the outcome to the queue. */
   #createWriter(onBatch: (report: () => void) => void): DiskWriter {
-    const { world, settings, disk, target, timers, random } = this.options;
+    const { world, settings, disk, target, pool, timers, random } = this.options;
     const latencyMs = (): number => settings.latencyMsMax * random.fraction() ** 3;
-    const writer = createMemoryDiskWriter({ disk, target, timers, random, latencyMs });
-    return withMethods(writer, {
+    const writer = createMemoryDiskWriter({ disk, target, pool, timers, random, latencyMs });
+    return {
+      ...writer,
       execute(take, done) {
         const startMs = world.time.nowMs();
         writer.execute(take, (outcome) => {
@@ -86,7 +82,7 @@ export class ProcessWriters {
           onBatch(() => done(outcome));
         });
       },
-    });
+    };
   }
 
   #compare(expected: ExpectedFiles): void {

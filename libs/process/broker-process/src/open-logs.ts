@@ -76,14 +76,14 @@ async function formatAndOpenDirectory(
 }
 
 async function openLocked(
-  { disk, writeBehind, clock, timers, meter, random, logger }: Platform,
+  { disk, diskWriter, clock, timers, meter, random, logger }: Platform,
   path: string,
   options: Pick<
     Parameters<typeof openLogDirectory>[0],
     'config' | 'checkpointIntervalMs' | 'deleteDelayMs' | 'writeBufferBytes'
   >,
 ): Promise<LogDirectory> {
-  const ports = { disk, writeBehind, clock, timers, meter, random, logger };
+  const ports = { disk, diskWriter, clock, timers, meter, random, logger };
   const opened = await openLogDirectory({ ...ports, path, verify: undefined, ...options });
   if (opened.ok) return opened.value;
   const holder = disk.lockHolder(`${path}/.lock`);

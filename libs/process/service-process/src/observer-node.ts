@@ -104,7 +104,7 @@ function createObserver(
   return createRaftDriver({
     ...properties,
     platform: config.isDiskless
-      ? { ...platform, disk: createMemoryDisk({ clock: platform.clock }), writeBehind: undefined }
+      ? { ...platform, disk: createMemoryDisk({ clock: platform.clock }), diskWriter: undefined }
       : platform,
     role: 'observer',
     logDir: config.metadataDir,

@@ -66,7 +66,7 @@ class Quorum {
       timers,
       random,
       disk,
-      writeBehind: undefined,
+      diskWriter: undefined,
       stateStores: createMemoryStateStores(),
       ...outputs,
     };

@@ -1,7 +1,8 @@
 import type { LeaderInfo } from '@milena/controller-client';
+import type { DiskQueue } from '@milena/disk-queue';
 import type { PartitionLog } from '@milena/log-store';
 import { failure, invariant, type Offset, type OffsetAndEpoch, type Result, ZERO_OFFSET } from '@milena/model';
-import type { CallOrigin, DiskLock, DiskQueue } from '@milena/platform';
+import type { CallOrigin, DiskLock } from '@milena/platform';
 import { type BootstrapVoters, INITIAL_QUORUM_STATE, type KraftUpgrade } from '@milena/raft';
 import { encodeBatch } from '@milena/record-batch';
 import { LogRepair, type LostRecords } from './log-repair';

@@ -1,6 +1,6 @@
+import type { DiskQueue } from '@milena/disk-queue';
 import type { PartitionLog } from '@milena/log-store';
 import type { Endpoint } from '@milena/model';
-import type { DiskQueue } from '@milena/platform';
 import type { BootstrapVoters, FetchResponse, QuorumState } from '@milena/raft';
 import type { CommittedMark } from './log/committed-mark';
 import type { RaftDriverOptions } from './raft-driver-options';

@@ -33,7 +33,7 @@ async function openDirectory(
 ): Promise<LogDirectory> {
   const seeded = createSeededRandom(1);
   const options = { disk, clock, timers, random: seeded, logger, path: '/data', config: SMALL };
-  return valueOf(await openLogDirectory({ writeBehind: undefined, ...options, meter: noMeter, verify: undefined }));
+  return valueOf(await openLogDirectory({ diskWriter: undefined, ...options, meter: noMeter, verify: undefined }));
 }
 
 /** Creates the log directory of a stopped or killed broker, with several segments, epochs and producers. */

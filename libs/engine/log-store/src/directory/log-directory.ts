@@ -1,3 +1,4 @@
+import type { DiskQueue } from '@milena/disk-queue';
 import {
   failure,
   minOffset,
@@ -18,7 +19,6 @@ import {
   sleep,
   type DiskLock,
   type DiskPlatform,
-  type DiskQueue,
   type Logger,
   type Random,
   type TaskPlatform,

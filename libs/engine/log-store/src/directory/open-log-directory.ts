@@ -1,3 +1,4 @@
+import { openDiskQueue } from '@milena/disk-queue';
 import {
   failure,
   parseTopicPartition,
@@ -8,7 +9,6 @@ import {
   type Result,
   type TopicPartition,
 } from '@milena/model';
-import { openDiskQueue } from '@milena/platform';
 import { CLEAN_SHUTDOWN_FILE, takeCleanShutdown } from '../checkpoints/clean-shutdown-file';
 import { DirectoryCheckpoints, type CheckpointKind } from '../checkpoints/directory-checkpoints';
 import { MissingRecords } from '../checkpoints/missing-records';

@@ -1,4 +1,5 @@
-import { DiskError, type Disk, type DiskQueue } from '@milena/platform';
+import type { DiskQueue } from '@milena/disk-queue';
+import { DiskError, type Disk } from '@milena/platform';
 import { isStrayName } from './retired-directories';
 
 /** The directory of a partition that the metadata does not assign to this broker, renamed to `*-stray`. */

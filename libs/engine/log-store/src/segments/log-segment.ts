@@ -1,6 +1,7 @@
 import { crc32c, MalformedInput, unlessMalformed } from '@milena/bytes';
+import type { DiskQueue } from '@milena/disk-queue';
 import { invariant, LruCache, NO_TIMESTAMP, type Offset, type TimestampMs } from '@milena/model';
-import type { Disk, DiskFile, DiskQueue } from '@milena/platform';
+import type { Disk, DiskFile } from '@milena/platform';
 import type { BatchHeader } from '@milena/record-batch';
 import { scanHeaders, STEP_BYTES, type ScannedBatch } from './batch-scan';
 import type { CorruptRange } from '../integrity/corrupt-range';

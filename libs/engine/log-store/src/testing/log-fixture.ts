@@ -90,7 +90,7 @@ export async function openDirectory(
   const random = createSeededRandom(1);
   const base = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL };
   return valueOf(
-    await openLogDirectory({ ...base, writeBehind: undefined, meter: noMeter, verify: undefined, ...overrides }),
+    await openLogDirectory({ ...base, diskWriter: undefined, meter: noMeter, verify: undefined, ...overrides }),
   );
 }
 

@@ -1,5 +1,6 @@
+import { inlineQueue, type DiskQueue } from '@milena/disk-queue';
 import { producerId, timestampMs, type Offset, type RemoteLogState } from '@milena/model';
-import { inlineQueue, silentLogger, type DiskQueue } from '@milena/platform';
+import { silentLogger } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import { batchesOf, encodeTransactionMarker, type TransactionOutcome } from '@milena/record-batch';
 import { decodeProducerSnapshot } from '../checkpoints/producer-snapshot';

@@ -1,7 +1,7 @@
 import type { Clock } from '../clock';
 import { DiskError, type Disk, type DiskFile, type DiskLock, type DiskSpace, type OpenOptions } from '../disk';
 import type { Timers } from '../timers';
-import type { FileStatus } from '../write-behind/disk-writer';
+import type { FileStatus } from '../disk-writer';
 import { DiskFaults, type DiskFault, type DiskOperation } from './disk-faults';
 import { MemoryFile } from './memory-file';
 import { MemoryDirectory, type CrashMode, type MemoryEntry } from './memory-directory';

@@ -1,14 +1,17 @@
 import { DiskError, type Disk } from '../disk';
+import { FilePool } from '../file-pool';
 import type { SeededRandom } from '../memory/seeded-random';
 import type { MemoryDisk } from '../memory/memory-disk';
 import type { Timers } from '../timers';
-import { applyChange, type BatchOutcome, type DiskChange, type DiskWriter } from '../write-behind/disk-writer';
+import { applyChange, type BatchOutcome, type DiskChange, type DiskWriter } from '../disk-writer';
 
 export interface MemoryDiskWriterOptions {
   /** The disk that stalls, and that has the sizes of the files. */
   readonly disk: MemoryDisk;
   /** The disk as the process sees it, to which the changes are applied. Default: `disk`. */
   readonly target?: Disk;
+  /** Default: one of 1024 descriptors. */
+  readonly pool?: FilePool;
   /** The timers of the process. Its queued changes are lost when they end. */
   readonly timers: Timers;
   /** With it, a batch is executed in pieces, so that a crash can leave any prefix of it. */
@@ -19,7 +22,7 @@ export interface MemoryDiskWriterOptions {
 
 /** A `DiskWriter` under virtual time. It executes nothing while its disk is stalled. */
 export function createMemoryDiskWriter(options: MemoryDiskWriterOptions): DiskWriter {
-  const { disk, target = disk, timers, random, latencyMs = () => 0 } = options;
+  const { disk, target = disk, pool = new FilePool(1024), timers, random, latencyMs = () => 0 } = options;
   let count = 0;
 
   function executeRest(changes: readonly DiskChange[], done: (outcome: BatchOutcome) => void): void {
@@ -52,6 +55,8 @@ export function createMemoryDiskWriter(options: MemoryDiskWriterOptions): DiskWr
     new Promise<void>((resolve) => afterStall(latencyMs(), resolve)).then(query);
 
   return {
+    target,
+    pool,
     allocate: (bytes) => Buffer.allocUnsafeSlow(bytes),
     execute(take, done) {
       timers.after(0, () => {

@@ -61,7 +61,7 @@ export class GatewayFixture {
         ...this.time,
         random,
         disk: createMemoryDisk(),
-        writeBehind: undefined,
+        diskWriter: undefined,
         stateStores: createMemoryStateStores(),
         compressor: memoryCompressor,
         logger: createRecordingLogger(),

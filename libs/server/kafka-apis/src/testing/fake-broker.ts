@@ -307,7 +307,7 @@ export class FakeBroker {
         timers,
         random,
         disk: createMemoryDisk({ random }),
-        writeBehind: undefined,
+        diskWriter: undefined,
         stateStores: createMemoryStateStores(),
         compressor: memoryCompressor,
         logger: this.logger,

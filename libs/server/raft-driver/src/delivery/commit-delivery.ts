@@ -1,5 +1,6 @@
+import type { DiskQueue } from '@milena/disk-queue';
 import { minOffset, type Offset, ZERO_OFFSET } from '@milena/model';
-import type { DiskQueue, Timers } from '@milena/platform';
+import type { Timers } from '@milena/platform';
 import type { Leadership, RaftLog } from '@milena/raft';
 import { CommittedBatches } from './committed-batches';
 import { ListenerProgress } from './listener-progress';

@@ -1,4 +1,5 @@
 import type { LeaderInfo } from '@milena/controller-client';
+import type { DiskQueue } from '@milena/disk-queue';
 import {
   addOffset,
   invariant,
@@ -8,12 +9,11 @@ import {
   type TimestampMs,
   ZERO_OFFSET,
 } from '@milena/model';
-import type { DiskQueue } from '@milena/platform';
 import type { Leadership, RaftLog } from '@milena/raft';
 import type { BatchView } from '@milena/record-batch';
 import { isElectionInProgress } from '../election-in-progress';
 import { committedLeaderChange } from '../log/committed-batch';
-import { type MetadataLogListener } from '../metadata-log';
+import type { MetadataLogListener } from '../metadata-log';
 import type { OpenSnapshot, SnapshotStore } from '../snapshots/snapshot-store';
 import type { CommittedBatches, DeliveredBatch } from './committed-batches';
 

@@ -1,3 +1,4 @@
+import type { DiskQueue } from '@milena/disk-queue';
 import { DEFAULT_LOG_CONFIG, type LogConfig, openPartitionLog, type PartitionLog } from '@milena/log-store';
 import {
   invariant,
@@ -8,7 +9,7 @@ import {
   type OffsetAndEpoch,
   ZERO_OFFSET,
 } from '@milena/model';
-import type { DiskQueue, Platform } from '@milena/platform';
+import type { Platform } from '@milena/platform';
 import { continuesSnapshot } from '@milena/raft';
 import type { CommittedMark } from './committed-mark';
 import { createMetadataRaftLog } from './metadata-raft-log';

@@ -1,5 +1,5 @@
+import type { DiskQueue } from '@milena/disk-queue';
 import type { PartitionLog } from '@milena/log-store';
-import type { DiskQueue } from '@milena/platform';
 import { truncationOffset, type RaftLog } from '@milena/raft';
 import { createRaftClient, type RaftClient, type TracedRequest } from './raft-client';
 import type { RaftClientHandlers } from './raft-client-handlers';

@@ -1,5 +1,6 @@
+import type { DiskQueue } from '@milena/disk-queue';
 import type { OffsetAndEpoch } from '@milena/model';
-import { ConcurrencyLimiter, type DiskQueue } from '@milena/platform';
+import { ConcurrencyLimiter } from '@milena/platform';
 import type { RaftLog, RaftResponse } from '@milena/raft';
 
 export interface ReplicaReadsOptions {

@@ -5,9 +5,10 @@ import {
   type RetainedHistory,
   type Rpc,
 } from '@milena/cluster-protocol';
+import type { DiskQueue } from '@milena/disk-queue';
 import { awaitFetch, type PartitionLog } from '@milena/log-store';
 import { failure, offset, success, timestampMs, type Offset, type Result } from '@milena/model';
-import { DiskError, type DiskQueue, type ServiceHost } from '@milena/platform';
+import { DiskError, type ServiceHost } from '@milena/platform';
 import type { SnapshotStore } from '../snapshots/snapshot-store';
 
 /** Size of one read. A larger batch is read in one piece. */

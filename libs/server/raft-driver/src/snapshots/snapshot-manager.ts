@@ -1,6 +1,7 @@
+import type { DiskQueue } from '@milena/disk-queue';
 import type { PartitionLog } from '@milena/log-store';
 import { failure, type OffsetAndEpoch, type Result } from '@milena/model';
-import { BackgroundTask, type DiskQueue, type Platform } from '@milena/platform';
+import { BackgroundTask, type Platform } from '@milena/platform';
 import type { Raft } from '@milena/raft';
 import { cleanLog, type MetadataRetention } from '../log/clean-log';
 import { QuorumStability } from '../quorum-stability';

@@ -1,5 +1,6 @@
+import type { DiskQueue } from '@milena/disk-queue';
 import { invariant, type Offset, type OffsetAndEpoch } from '@milena/model';
-import { TimeSlicer, type Clock, type Disk, type DiskFile, type DiskQueue, type Timers } from '@milena/platform';
+import { TimeSlicer, type Clock, type Disk, type DiskFile, type Timers } from '@milena/platform';
 import type { QuorumRecovery } from '@milena/raft';
 import { type BatchView, decodeRecords } from '@milena/record-batch';
 import type { MetadataSnapshot } from '../metadata-log';

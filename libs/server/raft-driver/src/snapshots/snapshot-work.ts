@@ -1,6 +1,7 @@
+import type { DiskQueue } from '@milena/disk-queue';
 import type { PartitionLog } from '@milena/log-store';
 import { addOffset, failure, type OffsetAndEpoch, type Result, success, type TimestampMs } from '@milena/model';
-import { type Clock, DiskError, type DiskQueue, type Logger } from '@milena/platform';
+import { type Clock, DiskError, type Logger } from '@milena/platform';
 import { checkNewSnapshot, type RaftLog, type Raft } from '@milena/raft';
 import { readBatchHeader } from '@milena/record-batch';
 import { createMetadataRaftBatches, voterEntry } from '../log/metadata-raft-batches';

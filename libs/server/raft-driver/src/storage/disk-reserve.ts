@@ -1,4 +1,5 @@
-import { BackgroundTask, DiskError, pause, type DiskQueue, type Platform } from '@milena/platform';
+import type { DiskQueue } from '@milena/disk-queue';
+import { BackgroundTask, DiskError, pause, type Platform } from '@milena/platform';
 
 /** Name of the ballast file, in the metadata log's directory. */
 export const RESERVE_FILE = 'reserve';

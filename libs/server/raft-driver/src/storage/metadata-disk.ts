@@ -1,12 +1,5 @@
-import {
-  DiskError,
-  openDiskQueue,
-  sleep,
-  type Disk,
-  type DiskFile,
-  type DiskQueue,
-  type Platform,
-} from '@milena/platform';
+import { openDiskQueue, type DiskQueue } from '@milena/disk-queue';
+import { DiskError, sleep, type Disk, type DiskFile, type Platform } from '@milena/platform';
 import { isMadeSnapshot } from '../snapshots/snapshot-name';
 import { DiskReserve } from './disk-reserve';
 

@@ -11,14 +11,13 @@ import {
 } from '@milena/model';
 import {
   type ChannelFailure,
-  createWriteBehindDisk,
-  type DiskQueue,
-  FilePool,
   type Logger,
   noMeter,
   noTracer,
   type Platform,
   silentLogger,
+  type DiskWriter,
+  type QueueProgress,
 } from '@milena/platform';
 import {
   type CrashMode,
@@ -138,7 +137,7 @@ export interface DriverClusterOptions {
   readonly retention?: Partial<MetadataRetention>;
   /** Disk space reserved for the log on each disk. Default: none. */
   readonly reserveBytes?: number;
-  /** Whether the nodes change their disks on the event loop, as without `Platform.writeBehind`. */
+  /** Whether the nodes change their disks on the event loop, as without `Platform.diskWriter`. */
   readonly writesInline?: boolean;
   /** Replaces the size of the write buffer. */
   readonly bufferBytes?: number;
@@ -154,7 +153,7 @@ export class DriverCluster {
   readonly disks = new Map<number, MemoryDisk>();
   readonly running = new Map<number, DriverProcess>();
   /** The write queue of each node's latest process. */
-  readonly queues = new Map<number, DiskQueue>();
+  readonly queues = new Map<number, QueueProgress>();
   /** The stack of each read for which the event loop of a started node has waited. */
   readonly blockingReads: string[] = [];
   readonly #random: SeededRandom;
@@ -375,20 +374,13 @@ export class DriverCluster {
     };
     const disk = this.disk(nodeId);
     const platform = { clock, timers, random, disk, stateStores: createMemoryStateStores(), ...outputs };
-    const writeBehind: Platform['writeBehind'] = ({ root, bufferBytes }) => {
-      const queued = createWriteBehindDisk({
-        ...platform,
-        root,
-        bufferBytes: this.options.bufferBytes ?? bufferBytes,
-        target: disk,
-        writer: createMemoryDiskWriter({ disk, timers }),
-        pool: new FilePool(1024),
-        onBlockingRead: (path) => this.blockingReads.push(new Error(path).stack ?? path),
-      });
-      this.queues.set(nodeId, queued.queue);
-      return queued;
-    };
-    return { ...platform, writeBehind: this.options.writesInline === true ? undefined : writeBehind };
+    const diskWriter = (): DiskWriter => ({
+      ...createMemoryDiskWriter({ disk, timers }),
+      bufferBytesMax: this.options.bufferBytes ?? Infinity,
+      onBlockingRead: (path) => this.blockingReads.push(new Error(path).stack ?? path),
+      intercept: (queued, queue) => (this.queues.set(nodeId, queue), queued),
+    });
+    return { ...platform, diskWriter: this.options.writesInline === true ? undefined : diskWriter };
   }
 }
 

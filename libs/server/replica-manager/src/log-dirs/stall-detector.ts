@@ -1,4 +1,5 @@
-import type { DiskQueue, Logger } from '@milena/platform';
+import type { DiskQueue } from '@milena/disk-queue';
+import type { Logger } from '@milena/platform';
 
 /** How often `StallDetector.check` must be called within `log.dir.stall.timeout.ms`. */
 export const STALL_CHECKS_PER_TIMEOUT = 10;

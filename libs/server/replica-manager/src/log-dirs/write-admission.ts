@@ -1,5 +1,6 @@
+import type { DiskQueue } from '@milena/disk-queue';
 import { failure } from '@milena/model';
-import type { DiskQueue, Timer, Timers } from '@milena/platform';
+import type { Timer, Timers } from '@milena/platform';
 
 /** The error for an append that the write buffer of a log directory cannot take. Clients retry it. */
 export const WRITES_OVERDUE = failure(

@@ -5,7 +5,6 @@ import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@milena/log-store';
 import type { MetadataRecord, PartitionState } from '@milena/metadata';
 import { NO_EPOCH, offset, uuidFromBytes, uuidToBytes, ZERO_UUID, type TimestampMs, type Uuid } from '@milena/model';
 import {
-  createWriteBehindDisk,
   FilePool,
   noMeter,
   noTracer,
@@ -182,15 +181,15 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
       random,
       disk,
       // Only the log directories get one.
-      writeBehind: undefined,
+      diskWriter: undefined,
       stateStores,
       compressor: this.compressor,
       logger,
       tracer: this.options.tracerOf?.(id) ?? noTracer,
       meter: this.options.meter ?? noMeter,
     };
-    const writeBehind = this.options.writesBehind === true ? this.#writeBehind(id, platform) : undefined;
-    const opened = await this.#openDirectories({ ...platform, writeBehind }, directoryId);
+    const diskWriter = this.options.writesBehind === true ? this.#diskWriter(id, platform) : undefined;
+    const opened = await this.#openDirectories({ ...platform, diskWriter }, directoryId);
     const host = process.server(9094);
     const fatal: Error[] = [];
     const connectionsMax: number[] = [];
@@ -245,23 +244,13 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
     return writer;
   }
 
-  #writeBehind(id: number, { clock, timers, logger }: Platform): Platform['writeBehind'] {
+  #diskWriter(id: number, { timers }: Platform): Platform['diskWriter'] {
     const disk = this.disk(id);
     const pool = new FilePool(this.options.filesMax ?? 1000);
-    return (options) => {
+    return (root) => {
       const thread = createPausableTimers(timers);
-      this.#writers.set(`${id}:${options.root}`, thread);
-      const writer = createMemoryDiskWriter({ disk, timers: thread.timers, latencyMs: () => 0.05 });
-      return createWriteBehindDisk({
-        onBlockingRead: undefined,
-        ...options,
-        target: disk,
-        writer,
-        pool,
-        clock,
-        timers,
-        logger,
-      });
+      this.#writers.set(`${id}:${root}`, thread);
+      return createMemoryDiskWriter({ disk, pool, timers: thread.timers, latencyMs: () => 0.05 });
     };
   }
 

@@ -130,7 +130,7 @@ export class ZookeeperModeFixture {
     const logger = createRecordingLogger();
     const random = createSeededRandom(1000 * this.#incarnations + id);
     const outputs = { logger, tracer: this.tracer.of(`broker ${id}`), meter: noMeter };
-    const storage = { disk, writeBehind: undefined, stateStores: createMemoryStateStores() };
+    const storage = { disk, diskWriter: undefined, stateStores: createMemoryStateStores() };
     const platform: Platform = { ...time, ...outputs, ...storage, random, compressor: memoryCompressor };
     const opening = openLogDirectory({ ...platform, path: '/data', config: DEFAULT_LOG_CONFIG, verify: undefined });
     const opened = await this.time.resolve(opening);

@@ -71,15 +71,15 @@ export type PortBug =
 
 /** Plants a bug in the disk of a process's platform, and in the disks that its queues return. */
 export function plantInPlatform(platform: Platform, bug: PortBug | undefined): Platform {
-  const { disk, writeBehind } = platform;
+  const { disk, diskWriter } = platform;
   if (bug === 'logs are not checked after a crash') createCleanShutdownFile(disk);
-  const planted: Platform['writeBehind'] =
-    writeBehind &&
-    ((options) => {
-      const queued = writeBehind(options);
-      return { ...queued, disk: plantInDisk(queued.disk, bug) };
+  const planted: Platform['diskWriter'] =
+    diskWriter &&
+    ((root) => {
+      const writer = diskWriter(root);
+      return { ...writer, intercept: (queued, queue) => plantInDisk(writer.intercept?.(queued, queue) ?? queued, bug) };
     });
-  return { ...platform, disk: plantInDisk(disk, bug), writeBehind: planted };
+  return { ...platform, disk: plantInDisk(disk, bug), diskWriter: planted };
 }
 
 function plantInDisk(disk: Disk, bug: PortBug | undefined): Disk {

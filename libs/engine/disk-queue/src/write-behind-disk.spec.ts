@@ -1,10 +1,13 @@
 import fc from 'fast-check';
-import { DiskError, type Disk, type DiskFile } from '../disk';
-import { FilePool } from '../file-pool';
-import { silentLogger } from '../logger';
-import { createMemoryDisk, createMemoryDiskWriter, createSeededRandom, createVirtualTime } from '../testing';
-import { describeDiskContract } from '../testing/disk-contract';
-import { createWriteBehindDisk } from './write-behind-disk';
+import { DiskError, type Disk, type DiskFile, FilePool, silentLogger } from '@milena/platform';
+import {
+  createMemoryDisk,
+  createMemoryDiskWriter,
+  createSeededRandom,
+  createVirtualTime,
+  describeDiskContract,
+} from '@milena/platform/testing';
+import { openDiskQueue } from './write-behind-disk';
 
 const ROOT = '/data';
 
@@ -14,9 +17,15 @@ function setUp({ bufferBytes = 1024, seed = 1, prepare = (_disk: Disk): void => 
   const target = createMemoryDisk({ clock });
   target.makeDirectory(ROOT);
   prepare(target);
-  const writer = createMemoryDiskWriter({ disk: target, timers, random: createSeededRandom(seed), latencyMs: () => 1 });
-  const ports = { target, writer, clock, timers, logger: silentLogger, pool: new FilePool(2) };
-  const { disk, queue } = createWriteBehindDisk({ onBlockingRead: undefined, ...ports, root: ROOT, bufferBytes });
+  const writer = createMemoryDiskWriter({
+    disk: target,
+    pool: new FilePool(2),
+    timers,
+    random: createSeededRandom(seed),
+    latencyMs: () => 1,
+  });
+  const ports = { disk: target, diskWriter: () => writer, clock, timers, logger: silentLogger };
+  const { disk, queue } = openDiskQueue(ports, { root: ROOT, bufferBytes });
   const events: string[] = [];
   queue.listen({
     onOutOfSpace: ({ code }) => void (events.at(-1) === code || events.push(code)),
@@ -50,9 +59,9 @@ describeDiskContract('a write-behind disk during the startup', () => {
   const { clock, timers } = createVirtualTime();
   const target = createMemoryDisk({ clock });
   target.makeDirectory(ROOT);
-  const writer = createMemoryDiskWriter({ disk: target, timers });
-  const ports = { target, writer, clock, timers, logger: silentLogger, pool: new FilePool(2) };
-  const { disk } = createWriteBehindDisk({ onBlockingRead: undefined, ...ports, root: ROOT, bufferBytes: 64 });
+  const writer = createMemoryDiskWriter({ disk: target, pool: new FilePool(2), timers });
+  const ports = { disk: target, diskWriter: () => writer, clock, timers, logger: silentLogger };
+  const { disk } = openDiskQueue(ports, { root: ROOT, bufferBytes: 64 });
   return { disk, dir: ROOT, settle: (promise) => promise, cleanUp: () => undefined };
 });
 

@@ -1,7 +1,13 @@
-import type { Clock } from '../clock';
-import { DiskError, type Disk, type DiskFile } from '../disk';
+import {
+  type Clock,
+  DiskError,
+  type Disk,
+  type DiskFile,
+  type DiskChange,
+  type DiskWriter,
+  type FileSlot,
+} from '@milena/platform';
 import type { ChangeQueue } from './change-queue';
-import type { DiskChange, DiskWriter, FileSlot } from './disk-writer';
 import { isWithin, type TreeNode } from './file-tree';
 import type { UncachedFile, UncachedReads } from './uncached-reads';
 import { copyBytes, type WriteBuffer } from './write-buffer';

@@ -1,9 +1,16 @@
-import type { Clock } from '../clock';
-import type { DiskError } from '../disk';
-import type { Logger } from '../logger';
-import type { Timer, Timers } from '../timers';
+import type {
+  Clock,
+  DiskError,
+  Logger,
+  Timer,
+  Timers,
+  BatchOutcome,
+  DiskChange,
+  DiskWrite,
+  DiskWriter,
+  FileSlot,
+} from '@milena/platform';
 import type { DiskQueueListener } from './disk-queue';
-import type { BatchOutcome, DiskChange, DiskWrite, DiskWriter, FileSlot } from './disk-writer';
 import type { TreeNode } from './file-tree';
 import { SetAsideChanges, type QueuedChange } from './set-aside-changes';
 

@@ -1,4 +1,4 @@
-import { DiskError } from '../disk';
+import { DiskError } from '@milena/platform';
 import type { TreeNode } from './file-tree';
 
 /** The least that one miss loads. A search in an index also needs the bytes before it, so a block starts at a multiple. */

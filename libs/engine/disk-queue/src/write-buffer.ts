@@ -1,4 +1,4 @@
-import type { DiskWriter } from './disk-writer';
+import type { DiskWriter } from '@milena/platform';
 
 /** A write buffer has about this many chunks, each of which is evicted at once. */
 const CHUNKS = 32;

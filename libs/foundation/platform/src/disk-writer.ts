@@ -1,4 +1,5 @@
-import { DiskError, type Disk, type DiskFile, type DiskSpace, type OpenOptions } from '../disk';
+import { DiskError, type Disk, type DiskFile, type DiskSpace, type OpenOptions } from './disk';
+import type { FilePool } from './file-pool';
 
 /** Where the writer stores a file that it has opened, for later changes and for the reads and syncs of the event loop. */
 export interface FileSlot {
@@ -41,8 +42,42 @@ export interface FileStatus {
   readonly modifiedMs: number;
 }
 
+/** How far a writer is behind its queue. */
+export interface QueueProgress {
+  /** The sequence number of the last change that was queued; 0 before the first. */
+  readonly queued: number;
+  /** The kernel has every change up to this sequence number, so that `kill -9` cannot lose it. */
+  readonly written: number;
+  /** The bytes of the writes that are not executed yet. */
+  readonly queuedBytes: number;
+  /** The `queuedBytes` from which writers must wait. The queue itself accepts every write. */
+  readonly bytesMax: number;
+  /**
+   * Resolves when the changes that are queued now have been executed, or cannot be because the disk is full or has
+   * failed. Returns undefined if there are none. Background work awaits it between its writes, which bounds the queue.
+   */
+  drained(): Promise<void> | undefined;
+}
+
+/** The disks of a `Platform`. */
+export interface DiskPlatform {
+  readonly disk: Disk;
+  /** Returns a new writer for the directory tree at `root`. Undefined in a process that writes on its event loop. */
+  readonly diskWriter: ((root: string) => DiskWriter) | undefined;
+}
+
 /** The thread behind a `DiskQueue`, and the queries of that queue which `Disk` cannot serve. */
 export interface DiskWriter {
+  /** The disk that the writer changes. Its files serve the reads and syncs. */
+  readonly target: Disk;
+  /** The descriptors that the files opened `onDemand` share with those of the whole process. */
+  readonly pool: FilePool;
+  /** Lowers the buffer that the owner of the tree asks for. */
+  readonly bufferBytesMax?: number;
+  /** For tests: returns the disk that the owner of the tree gets in place of the queue's `disk`. */
+  intercept?(disk: Disk, queue: QueueProgress): Disk;
+  /** For tests: called when the event loop is about to wait for a read of the file at `path`. */
+  onBlockingRead?(path: string): void;
   /** Returns memory that the thread can read. It is never freed before `close`. */
   allocate(bytes: number): Buffer;
   /**

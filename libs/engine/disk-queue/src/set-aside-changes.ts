@@ -1,4 +1,4 @@
-import type { DiskChange } from './disk-writer';
+import type { DiskChange } from '@milena/platform';
 import { isWithin, type TreeNode } from './file-tree';
 
 /** A change in a queue. */

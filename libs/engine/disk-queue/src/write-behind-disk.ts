@@ -1,10 +1,26 @@
-import { ConcurrencyLimiter } from '../concurrency-limiter';
-import { DiskError, type Disk, type DiskFile, type DiskLock, type DiskSpace, type OpenOptions } from '../disk';
-import type { FilePool } from '../file-pool';
-import { limitOpenFiles } from '../limit-open-files';
+import {
+  ConcurrencyLimiter,
+  DiskError,
+  type Disk,
+  type DiskFile,
+  type DiskLock,
+  type DiskSpace,
+  type OpenOptions,
+  limitOpenFiles,
+  applyChange,
+  type DiskChange,
+  type DiskWriter,
+  type FileSlot,
+  type Platform,
+} from '@milena/platform';
 import { ChangeQueue, type ChangeQueueOptions } from './change-queue';
-import type { DiskQueue, DiskQueueListener, DiskQueueOptions, QueuedDisk } from './disk-queue';
-import { applyChange, type DiskChange, type DiskWriter, type FileSlot } from './disk-writer';
+import {
+  type DiskQueue,
+  type DiskQueueListener,
+  type DiskQueueOptions,
+  type QueuedDisk,
+  inlineQueue,
+} from './disk-queue';
 import { FileTree, TreeNode } from './file-tree';
 import { QueuedFile, type QueuedFileOwner } from './queued-file';
 import type { QueuedChange } from './set-aside-changes';
@@ -14,19 +30,25 @@ import { WriteBuffer } from './write-buffer';
 /** Concurrent syncs of one directory tree. Each occupies a thread of the pool, for as long as its disk stalls. */
 const SYNCS_PER_DISK_MAX = 4;
 
-export interface WriteBehindOptions extends DiskQueueOptions, Omit<ChangeQueueOptions, 'onOutOfDescriptors'> {
-  /** The disk that `writer` changes. Its files serve the reads and syncs. */
-  readonly target: Disk;
-  /** The descriptors that the files opened `onDemand` share with those of the whole process. */
-  readonly pool: FilePool;
-  /** Called when the event loop is about to wait for a read of the file at `path`. */
-  readonly onBlockingRead: ((path: string) => void) | undefined;
-}
+interface WriteBehindOptions extends DiskQueueOptions, Omit<ChangeQueueOptions, 'onOutOfDescriptors'> {}
 
-/** Puts a queue and a writer thread in front of a directory tree (decision 96). Throws DiskError. */
-export function createWriteBehindDisk(options: WriteBehindOptions): QueuedDisk {
-  const disk = new WriteBehindDisk(options);
-  return { disk: limitOpenFiles(disk, options.pool), queue: disk };
+/** Puts a queue in front of a directory tree (decision 96). Only the owner of the tree calls it. Throws DiskError. */
+export function openDiskQueue(
+  {
+    disk: inline,
+    diskWriter,
+    clock,
+    timers,
+    logger,
+  }: Pick<Platform, 'disk' | 'diskWriter' | 'clock' | 'timers' | 'logger'>,
+  { root, bufferBytes: wanted }: DiskQueueOptions,
+): QueuedDisk {
+  if (diskWriter === undefined) return { disk: inline, queue: inlineQueue(inline) };
+  const writer = diskWriter(root);
+  const bufferBytes = Math.min(wanted, writer.bufferBytesMax ?? Infinity);
+  const queue = new WriteBehindDisk({ writer, clock, timers, logger, root, bufferBytes });
+  const disk = limitOpenFiles(queue, writer.pool);
+  return { disk: writer.intercept?.(disk, queue) ?? disk, queue };
 }
 
 /** Applies each change to a `FileTree` at once, and to the disk later. */
@@ -50,7 +72,8 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
   #isClosed = false;
 
   constructor(private readonly options: WriteBehindOptions) {
-    const { target, writer, clock, timers, logger, pool, root, bufferBytes } = options;
+    const { writer, clock, timers, logger, root, bufferBytes } = options;
+    const { target, pool } = writer;
     this.target = target;
     this.writer = writer;
     this.clock = clock;
@@ -147,7 +170,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
   blocked(path: string): void {
     if (!this.isStarted) return;
     this.blockingReads += 1;
-    this.options.onBlockingRead?.(path);
+    this.writer.onBlockingRead?.(path);
   }
 
   // The disk.

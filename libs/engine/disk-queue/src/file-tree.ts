@@ -1,5 +1,4 @@
-import { DiskError, type Disk } from '../disk';
-import type { DiskWriter } from './disk-writer';
+import { DiskError, type Disk, type DiskWriter } from '@milena/platform';
 import { FileCache } from './write-buffer';
 
 /** The levels of directories whose entries are loaded: the root, and the partition directories in it. */

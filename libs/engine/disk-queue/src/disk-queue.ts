@@ -1,4 +1,4 @@
-import type { Disk, DiskError } from '../disk';
+import type { Disk, DiskError, QueueProgress } from '@milena/platform';
 
 /**
  * The changes of one directory tree that its `Disk` has accepted and the kernel does not have yet (decision 96).
@@ -6,15 +6,7 @@ import type { Disk, DiskError } from '../disk';
  * A writer thread executes them in order. A change that runs out of space is set aside and retried, while the deletions
  * that free space go on. Any other error is final: the queue drops its changes, and later ones throw `failure`.
  */
-export interface DiskQueue {
-  /** The sequence number of the last change that was queued; 0 before the first. */
-  readonly queued: number;
-  /** The kernel has every change up to this sequence number, so that `kill -9` cannot lose it. */
-  readonly written: number;
-  /** The bytes of the writes that are not executed yet. */
-  readonly queuedBytes: number;
-  /** The `queuedBytes` from which writers must wait. The queue itself accepts every write. */
-  readonly bytesMax: number;
+export interface DiskQueue extends QueueProgress {
   /** For how many milliseconds the oldest change has waited; 0 if there is none. */
   readonly waitedMs: number;
   /** How often the event loop has waited for the disk since `start`, because `pread` found its bytes nowhere in memory. */
@@ -27,11 +19,6 @@ export interface DiskQueue {
   watchSyncs(onSynced: () => void): void;
   /** Calls `run` once `written` has reached `sequence`, or the queue has failed or closed. Never calls it synchronously. */
   afterWritten(sequence: number, run: () => void): void;
-  /**
-   * Resolves when the changes that are queued now have been executed, or cannot be because the disk is full or has
-   * failed. Returns undefined if there are none. Background work awaits it between its writes, which bounds the queue.
-   */
-  drained(): Promise<void> | undefined;
   /**
    * Runs `remove` once the changes of all earlier calls are executed, and resolves when its own are. Unlinking a large file
    * takes long, and appends then wait for only one of them. Skips `remove` if the queue has failed or closed.
@@ -100,16 +87,4 @@ export function inlineQueue(disk: Disk): DiskQueue {
     listOnDisk: async (dir) => disk.list(await Promise.resolve(dir)),
     close: () => Promise.resolve(),
   };
-}
-
-/** The parts of a `Platform` that `openDiskQueue` uses. */
-export interface DiskPlatform {
-  readonly disk: Disk;
-  /** Starts a writer thread for a directory tree. Throws DiskError. Undefined in a process that writes on its event loop. */
-  readonly writeBehind: ((options: DiskQueueOptions) => QueuedDisk) | undefined;
-}
-
-/** Returns the disk through which the owner of a directory tree uses it. Throws DiskError. */
-export function openDiskQueue({ disk, writeBehind }: DiskPlatform, options: DiskQueueOptions): QueuedDisk {
-  return writeBehind?.(options) ?? { disk, queue: inlineQueue(disk) };
 }
