@@ -14,7 +14,7 @@ import { FrameBufferPool } from './frame-buffer-pool';
 import type { FrameHandler, ConnectionInfo } from './kafka-connection';
 import { ListenFailure } from './listen-failure';
 import { SendScheduler } from './send-scheduler';
-import { ServedConnection } from './served-connection';
+import { ServedConnection, type ServedConnectionOptions } from './served-connection';
 import { attachReader, READ_BYTES } from './socket-reader';
 import { PartialRequestTracker } from './partial-request-tracker';
 
@@ -54,7 +54,7 @@ export class KafkaListener {
   readonly #partialRequests: PartialRequestTracker<ServedConnection>;
   readonly #badRequestWarning: RateLimitedWarning;
   readonly #accepted: Counter;
-  readonly #countTraffic: (inBytes: number, outBytes: number) => void;
+  readonly #countTraffic: ServedConnectionOptions['onTraffic'];
   #nextConnectionId = 1;
   #isStopped = false;
   #sweep: NodeJS.Timeout | undefined;
@@ -84,13 +84,15 @@ export class KafkaListener {
     const name = (what: string) => `kafka_server_socket_server_metrics_${what}`;
     const received = meter.counter(name('incoming_byte_total'), 'Bytes read from clients.', labels);
     const sent = meter.counter(name('outgoing_byte_total'), 'Bytes written to clients.', labels);
+    const zeroCopy = meter.counter('milena_zero_copy_bytes_total', 'Bytes sent to clients with sendfile.', labels);
     this.#accepted = meter.counter(name('connection_creation_total'), 'Client connections accepted.', labels);
     meter.gauge(name('connection_count'), 'Open client connections.', () => [
       { labels, value: this.#connections.size },
     ]);
-    this.#countTraffic = (inBytes, outBytes) => {
+    this.#countTraffic = (inBytes, outBytes, zeroCopyBytes) => {
       if (inBytes > 0) received.add(inBytes);
       if (outBytes > 0) sent.add(outBytes);
+      if (zeroCopyBytes > 0) zeroCopy.add(zeroCopyBytes);
     };
   }
 

@@ -12,6 +12,7 @@ class LateText implements LazyBytes {
   readBytes = 0;
   isInMemory = false;
   isLent = false;
+  readonly fileRange = undefined;
 
   constructor(readonly length: number) {}
 

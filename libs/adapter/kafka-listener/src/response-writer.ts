@@ -4,6 +4,7 @@ import { invariant } from '@milena/model';
 import type { FrameBufferPool } from './frame-buffer-pool';
 import type { ResponseFrame } from './kafka-connection';
 import type { SendScheduler } from './send-scheduler';
+import { plaintextDescriptor } from './socket-reader';
 
 /** Bytes written to a socket at a time. This is all the memory that a client which does not read can hold. */
 const CHUNK_BYTES = 128 * 1024;
@@ -20,6 +21,13 @@ const SMALL_CHUNK_BYTES = 16 * 1024;
  * smaller part, the additional write would cost as much as the copy.
  */
 const UNCOPIED_BYTES = { min: 256 * 1024, max: 2 * LARGE_CHUNKS.bytes } as const;
+/**
+ * The bytes of a file range that one call sends. For fewer, the additional write would cost as much as the copy. More would
+ * exceed a time slice.
+ */
+const FILE_BYTES = { min: 32 * 1024, max: 2 * 1024 * 1024 } as const;
+/** Node has no event for a socket that can take bytes again. The callback of a write of this size stands for one. */
+const PROBE_BYTES = 4096;
 
 /** The buffer pool and send scheduler that all connections of a listener share for their responses. */
 export interface SharedResponseResources {
@@ -29,8 +37,8 @@ export interface SharedResponseResources {
 
 /** Events that an `ResponseWriter` reports to its connection. */
 export interface ResponseWriterEvents {
-  /** Called after `bytes` bytes have been written to the socket. */
-  onSent(bytes: number): void;
+  /** Called after `bytes` bytes have been written to the socket, from memory or straight from a file. */
+  onSent(bytes: number, source: 'memory' | 'file'): void;
   /** Called when all queued responses have been passed to the operating system. */
   onDrained(): void;
   /** Called when a lazily read part of a response can no longer be read. The connection must then be closed. */
@@ -40,7 +48,7 @@ export interface ResponseWriterEvents {
 /**
  * The ordered queue of responses to one client. Responses are copied into chunks, and the socket holds one chunk at a
  * time. Lazy parts (`LazyBytes`) are read only when their chunk is written. Responses queued in one turn of the event loop
- * share one chunk if they fit.
+ * share one chunk if they fit. Without TLS, a large part with a `fileRange` goes from its file to the socket instead.
  */
 export class ResponseWriter {
   readonly #socket: Socket;
@@ -58,6 +66,8 @@ export class ResponseWriter {
   #isEnding = false;
   /** Whether the first queued part is being read from disk. */
   #isLoading = false;
+  /** Whether the socket has not taken all that it was offered from a file. */
+  #isSocketFull = false;
 
   constructor(socket: Socket, { buffers, turns }: SharedResponseResources, events: ResponseWriterEvents) {
     this.#socket = socket;
@@ -92,6 +102,7 @@ export class ResponseWriter {
     while (this.#waitingBytes > 0 && this.#inFlight === undefined && this.#socket.writable) {
       const isSmall = this.#waitingBytes <= SMALL_CHUNK_BYTES;
       if (!isSmall && !this.#turns.maySend(this)) return;
+      if (this.#sendFromFile()) continue;
       const piece = this.#nextChunk();
       if (piece === undefined) return;
       this.#write(piece);
@@ -124,7 +135,33 @@ export class ResponseWriter {
     });
   }
 
+  /** Offers the socket the next bytes from their file. Returns false if they must be written as a chunk. */
+  #sendFromFile(): boolean {
+    const first = this.#waiting[0];
+    // The call would overtake bytes that Node has queued.
+    if (!isLazy(first) || this.#isSocketFull || this.#socket.writableLength > 0) return false;
+    const descriptor = this.#descriptorFor(first, this.#sentOfFirst);
+    if (descriptor === undefined) return false;
+    const length = Math.min(first.length - this.#sentOfFirst, FILE_BYTES.max);
+    const sent = first.fileRange?.sendTo(descriptor, this.#sentOfFirst, length);
+    if (sent === undefined) return false;
+    // The write that follows also reports a socket that has failed, or a file that has ended.
+    this.#isSocketFull = sent < length;
+    this.#advance(first, sent);
+    this.#waitingBytes -= sent;
+    this.#writtenBytes += sent;
+    if (sent > 0) this.#events.onSent(sent, 'file');
+    return true;
+  }
+
+  /** Returns the descriptor of the socket, if it is worth sending the part from position `from` on out of its file. */
+  #descriptorFor(part: LazyBytes, from: number): number | undefined {
+    const isWorthwhile = part.length - from >= FILE_BYTES.min && part.fileRange !== undefined;
+    return isWorthwhile ? plaintextDescriptor(this.#socket) : undefined;
+  }
+
   #chunkBytesMax(): number {
+    if (this.#isSocketFull) return PROBE_BYTES;
     const { lentBytes } = this.#buffers;
     // With TLS, Node retains buffers of the largest chunk's size for each connection, which no limit here counts.
     const mayGrow = this.#writtenBytes >= LARGE_CHUNKS.bytes && !('encrypted' in this.#socket);
@@ -141,6 +178,7 @@ export class ResponseWriter {
       void this.#loadFirst();
       return undefined;
     }
+    this.#isSocketFull = false;
     this.#writtenBytes += length;
     const buffer = this.#buffers.lend(length);
     this.#inFlight = { release: () => this.#buffers.recycle(buffer) };
@@ -175,6 +213,7 @@ export class ResponseWriter {
     let from = this.#sentOfFirst;
     for (const part of this.#waiting) {
       if (from === 0 && isLazy(part) && isSentUncopied(part, bytesMax)) break;
+      if (bytes > 0 && isLazy(part) && this.#descriptorFor(part, 0) !== undefined) break;
       const left = part.length - from;
       const available = Buffer.isBuffer(part) ? left : part.availableBytes(from);
       bytes += available;
@@ -209,12 +248,16 @@ export class ResponseWriter {
       if (Buffer.isBuffer(first)) first.copy(piece, at, from, from + count);
       else first.read(piece.subarray(at, at + count), from);
       at += count;
-      this.#sentOfFirst += count;
-      if (this.#sentOfFirst < first.length) break;
-      this.#waiting.shift();
-      this.#sentOfFirst = 0;
+      this.#advance(first, count);
     }
     this.#waitingBytes -= piece.length;
+  }
+
+  #advance(first: Buffer | LazyBytes, bytes: number): void {
+    this.#sentOfFirst += bytes;
+    if (this.#sentOfFirst < first.length) return;
+    this.#waiting.shift();
+    this.#sentOfFirst = 0;
   }
 
   #write(piece: Buffer): void {
@@ -224,7 +267,7 @@ export class ResponseWriter {
       this.#release();
       this.flush();
     });
-    this.#events.onSent(piece.length);
+    this.#events.onSent(piece.length, 'memory');
     // The kernel accepted the entire chunk, so the next chunk can reuse the buffer while it is still in the CPU cache.
     if (this.#socket.writableLength === 0) this.#release();
   }

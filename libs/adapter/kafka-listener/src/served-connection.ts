@@ -30,7 +30,8 @@ export interface ServedConnectionOptions {
   readonly now: () => number;
   /** Called after SASL or, without SASL, before each request. False means that a connection limit has closed the socket. */
   readonly authenticate: (() => boolean) | undefined;
-  onTraffic(inBytes: number, outBytes: number): void;
+  /** `zeroCopyBytes` is the part of `outBytes` that went straight from a file to the socket. */
+  onTraffic(inBytes: number, outBytes: number, zeroCopyBytes: number): void;
   /**
    * Called when the connection stops reading because the listener's request memory is exhausted. `reconsider` resumes
    * it.
@@ -113,9 +114,9 @@ export class ServedConnection {
   attach(socket: Socket, onClosed: () => void): void {
     this.#socket = socket;
     this.#output = new ResponseWriter(socket, this.options.responses, {
-      onSent: (bytes) => {
+      onSent: (bytes, source) => {
         this.#lastSentMs = this.options.now();
-        this.options.onTraffic(0, bytes);
+        this.options.onTraffic(0, bytes, source === 'file' ? bytes : 0);
       },
       onDrained: () => this.#onBacklogDrained(),
       onReadFailed: (error) => this.#abortResponse(error),
@@ -142,7 +143,7 @@ export class ServedConnection {
     if (this.#draining || this.#isClosed) return;
     this.#receivedBytes += chunk.length;
     this.#lastTrafficMs = this.options.now();
-    this.options.onTraffic(chunk.length, 0);
+    this.options.onTraffic(chunk.length, 0, 0);
     this.#assembleFrames(chunk);
     this.#fullReads = chunk.length < READ_BYTES ? 0 : this.#fullReads + 1;
     if (this.#fullReads === FULL_READS_MAX) setImmediate(() => this.#resumeAfterYield());

@@ -4,5 +4,5 @@ export { crc32 } from './crc32';
 export { crc32c, extendCrc32c } from './crc32c';
 export { detachedBytes } from './detached-bytes';
 export { freeBuffer } from './free-buffer';
-export { loadBytes, materializeBytes, type LazyBytes, type LentBytes } from './lazy-bytes';
+export { loadBytes, materializeBytes, type FileRange, type LazyBytes, type LentBytes } from './lazy-bytes';
 export { MalformedInput, UnsupportedFormat, unlessMalformed } from './malformed-input';

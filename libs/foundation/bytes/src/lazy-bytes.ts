@@ -11,6 +11,17 @@ export interface LazyBytes {
   readonly isInMemory: boolean;
   /** Provides all bytes without a copy, instead of `read`. */
   lend(): LentBytes;
+  /** The same bytes in a file, if a socket may get them from there instead of by `read`. */
+  readonly fileRange: FileRange | undefined;
+}
+
+/** Bytes that the operating system can pass from a file to a socket without a copy (`sendfile`). */
+export interface FileRange {
+  /**
+   * Sends up to `length` bytes from `position` in the range to the descriptor of a socket, and never waits. Returns the byte
+   * count, which is short if the socket is full, or undefined if these bytes must be read for now.
+   */
+  sendTo(socket: number, position: number, length: number): number | undefined;
 }
 
 /** Bytes in the memory of their owner, who leaves them unchanged until `release` is called, once. */

@@ -17,6 +17,7 @@ const LOADED_BYTES = 256 * 1024;
  */
 export class LazyRecords implements LazyBytes {
   readonly length: number;
+  readonly fileRange = undefined;
   readonly #generation: number;
   readonly #start: BatchBoundary;
   /** Monotonic time until which the file may be read synchronously. */

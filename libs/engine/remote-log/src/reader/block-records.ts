@@ -19,6 +19,7 @@ export interface BlockSource {
  */
 export class BlockRecords implements LazyBytes {
   readonly length: number;
+  readonly fileRange = undefined;
   readonly #start: number;
   readonly #chunks: readonly Chunk[];
   #block: Block;
