@@ -23,7 +23,7 @@ const accepted = [
   '(BSD-3-Clause OR GPL-2.0)',
 ];
 /** They work although their install script is not run. */
-const withNeedlessScript = ['esbuild', 'protobufjs'];
+const withNeedlessScript = ['esbuild', 'koffi', 'protobufjs'];
 
 export function renderLicencesPage() {
   const { packages }: { packages: Record<string, LockedPackage> } = JSON.parse(
