@@ -6,6 +6,7 @@ import { finishSwaps } from './compaction/swap-segments';
 import { EpochRebuilder } from './epoch-rebuilder';
 import { hasExpectedEpoch } from './integrity/segment-reader';
 import { LEADER_EPOCH_FILE } from './log-flusher';
+import { restoreEarlyEpochs } from './restore-early-epochs';
 import { EpochMarker } from './checkpoints/epoch-marker';
 import { rewriteAfterFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
@@ -445,7 +446,11 @@ class LogLoader {
     const rebuilt = this.#scanned.filter((segment) => this.#segments.isClosed(segment));
     for (const segment of rebuilt) segment.deactivate();
     const placeholders = this.#segments.all.filter((segment) => segment.isPlaceholder);
-    const cutsEpochs = [this.#epochs.truncateFromEnd(this.#end), this.#epochs.truncateFromStart(start)].includes(true);
+    const editsEpochs = [
+      this.#epochs.truncateFromEnd(this.#end),
+      this.#epochs.truncateFromStart(start),
+      restoreEarlyEpochs({ segments: this.#segments, epochs: this.#epochs, localStart, end: this.#end }),
+    ].includes(true);
     // In a tiered log without records, only this epoch shows whether the deleted ones were those of the remote log.
     if (this.#startMarker.offset === this.#end && this.#epochAtStart !== NO_EPOCH)
       this.#epochs.assign(this.#epochAtStart, start);
@@ -488,7 +493,7 @@ class LogLoader {
       logStartOffset: start,
       logEndOffset: this.#end,
       recoveryPoint: cleanShutdown && this.#truncatedBytes === 0 ? this.#end : durableEnd,
-      isAsLeft: cleanShutdown && this.#scanned.length === 0 && !this.#rebuildsEpochs && !cutsEpochs && !this.#isNew,
+      isAsLeft: cleanShutdown && this.#scanned.length === 0 && !this.#rebuildsEpochs && !editsEpochs && !this.#isNew,
       recovery: { scannedSegments: this.#scanned.length, truncatedBytes: this.#truncatedBytes, lostDurableData },
     };
   }

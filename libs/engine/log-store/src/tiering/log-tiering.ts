@@ -55,10 +55,10 @@ export class LogTiering {
     this.#lookup = new BackgroundLookup(log);
   }
 
-  /** Whether the leader epochs below the local log start offset are lost, as with leader-epoch-checkpoint. */
+  /** Whether the first leader epochs are lost, as with leader-epoch-checkpoint, or were trimmed before `enable`. */
   get lacksEpochs(): boolean {
-    const { logStartOffset, epochs } = this.log;
-    return logStartOffset < localLogStartOffset(this.log) && epochs.epochAt(logStartOffset) === NO_EPOCH;
+    const { logStartOffset, logEndOffset, epochs } = this.log;
+    return logStartOffset < logEndOffset && epochs.epochAt(logStartOffset) === NO_EPOCH;
   }
 
   /** Makes the log tiered. Does nothing if it already is. */
@@ -203,11 +203,11 @@ export class LogTiering {
 
   /** Puts the epochs of the remote log before those that the log still has. */
   restoreEpochs(remote: readonly EpochEntry[]): void {
-    const { epochs, logStartOffset, flusher } = this.log;
-    const localStart = localLogStartOffset(this.log);
+    const { epochs, logStartOffset, logEndOffset, flusher } = this.log;
     const local = epochs.entries;
+    const knownFrom = local[0]?.startOffset ?? logEndOffset;
     epochs.clear();
-    for (const { epoch, startOffset } of remote) if (startOffset < localStart) epochs.assign(epoch, startOffset);
+    for (const { epoch, startOffset } of remote) if (startOffset < knownFrom) epochs.assign(epoch, startOffset);
     for (const { epoch, startOffset } of local) epochs.assign(epoch, startOffset);
     epochs.truncateFromStart(logStartOffset);
     flusher.epochsChanged();
