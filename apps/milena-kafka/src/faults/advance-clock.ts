@@ -22,9 +22,8 @@ function rollIdleSegments(cluster: Cluster): void {
   if (running.length === 0) return;
   for (const partition of topicNames(cluster).flatMap((name) => partitionsOf(cluster, name))) {
     for (const log of running.flatMap(({ logs }) => logs?.get(partition) ?? [])) {
-      const newest = log.offsetOfMaxTimestamp();
-      if (!newest.ok || newest.value === undefined) continue;
-      if (cluster.time.wallMs() - newest.value.timestamp >= log.config.segmentMs) log.roll();
+      const { maxTimestamp, config } = log;
+      if (maxTimestamp >= 0 && cluster.time.wallMs() - maxTimestamp >= config.segmentMs) log.roll();
     }
   }
 }

@@ -24,14 +24,6 @@ export interface DiskQueue extends QueueProgress {
    * takes long, and appends then wait for only one of them. Skips `remove` if the queue has failed or closed.
    */
   removeInTurn(remove: () => void): Promise<void>;
-  /** Returns the result of `work`, or undefined if one of its `pread` calls would have to wait for the disk. */
-  ifCached<T>(work: () => T): T | undefined;
-  /**
-   * Runs `work`, whose `pread` calls then do not block. A call that misses the cache aborts `work`, which runs again once
-   * a thread has read the bytes. `work` must therefore be repeatable or resumable up to its first change of the disk; after
-   * that change, a miss blocks. Returns a promise only after a miss. It rejects like `work`, or with DiskError.
-   */
-  withoutBlocking<T>(work: () => T): T | Promise<T>;
   /** Lists a directory as it is on disk, with what other processes have changed since the startup. Rejects with DiskError. */
   listOnDisk(dir: string): Promise<readonly string[]>;
   /** Executes the queued changes, drops those for which the disk has no space, and ends the writer thread. */
@@ -82,8 +74,6 @@ export function inlineQueue(disk: Disk): DiskQueue {
     afterWritten: (_sequence, run) => void Promise.resolve().then(run),
     drained: () => undefined,
     removeInTurn: (remove) => new Promise((resolve) => resolve(remove())),
-    ifCached: (work) => work(),
-    withoutBlocking: (work) => work(),
     listOnDisk: async (dir) => disk.list(await Promise.resolve(dir)),
     close: () => Promise.resolve(),
   };

@@ -9,7 +9,6 @@ import {
 } from '@milena/platform';
 import type { ChangeQueue } from './change-queue';
 import { isWithin, type TreeNode } from './file-tree';
-import type { UncachedFile, UncachedReads } from './uncached-reads';
 import { copyBytes, type WriteBuffer } from './write-buffer';
 
 /** The parts of a `WriteBehindDisk` that its files use. */
@@ -20,7 +19,6 @@ export interface QueuedFileOwner {
   readonly clock: Clock;
   readonly changes: ChangeQueue;
   readonly buffer: WriteBuffer;
-  readonly uncached: UncachedReads;
   readonly isStarted: boolean;
   /** Queues a change, or executes it during the startup. Throws DiskError. */
   submit(change: DiskChange, node: TreeNode): void;
@@ -30,7 +28,7 @@ export interface QueuedFileOwner {
 }
 
 /** An open file of a `WriteBehindDisk`. A read returns what is on disk, with the queued changes applied to it. */
-export class QueuedFile implements DiskFile, UncachedFile {
+export class QueuedFile implements DiskFile {
   readonly path: string;
   /** The sequence number of the change that opens the file. */
   readonly #openedBy: number;
@@ -61,7 +59,7 @@ export class QueuedFile implements DiskFile, UncachedFile {
     this.#check('pread');
     const wanted = this.#withinFile(target, position);
     if (wanted.length === 0 || this.node.cache.read(wanted, position)) return wanted.length;
-    return this.owner.uncached.read(this, wanted, position);
+    return this.#readBlocking(wanted, position);
   }
 
   peek(target: Buffer, position: number): number | undefined {
@@ -85,7 +83,7 @@ export class QueuedFile implements DiskFile, UncachedFile {
     });
   }
 
-  readBlocking(target: Buffer, position: number): number {
+  #readBlocking(target: Buffer, position: number): number {
     const { owner, slot } = this;
     owner.blocked(this.path);
     const { applyQueued } = this.#queuedChangesOf(target, position);
@@ -107,7 +105,6 @@ export class QueuedFile implements DiskFile, UncachedFile {
     const { owner, node } = this;
     if (owner.isStarted) this.#queueWrite(source, position);
     else this.#opened().pwrite(source, position);
-    owner.uncached.changed(node, position);
     node.size = Math.max(node.size, position + source.length);
     node.modifiedMs = owner.clock.wallMs();
   }
@@ -116,7 +113,6 @@ export class QueuedFile implements DiskFile, UncachedFile {
     this.#check('truncate', true);
     const { owner, node, slot } = this;
     owner.submit({ kind: 'truncate', slot, size }, node);
-    owner.uncached.changed(node, size);
     node.cache.truncate(size);
     node.size = size;
     node.modifiedMs = owner.clock.wallMs();

@@ -274,27 +274,15 @@ describe('a write-behind disk', () => {
     it('reads them on the event loop only if the caller has no alternative, and counts that', async () => {
       const { time, queue, file, read } = await evicted();
       expect(file.cachedFrom()).toBeGreaterThanOrEqual(TEXT.length - 64);
-      expect(queue.ifCached(() => read(997))).toBe('hij');
-      expect(queue.ifCached(() => read(1))).toBeUndefined();
-      expect(await time.resolve(Promise.resolve(queue.withoutBlocking(() => read(1) + read(502))))).toBe('bcdcde');
+      const bytes = Buffer.alloc(3);
+      expect({ count: file.peek(bytes, 997), text: bytes.toString() }).toEqual({ count: 3, text: 'hij' });
+      expect(file.peek(bytes, 1)).toBeUndefined();
+      expect({ count: await time.resolve(file.read(bytes, 1)), text: bytes.toString() }).toEqual({
+        count: 3,
+        text: 'bcd',
+      });
       expect(queue.blockingReads).toBe(0);
       expect({ text: read(1), blockingReads: queue.blockingReads }).toEqual({ text: 'bcd', blockingReads: 1 });
-    });
-
-    it('does not repeat work that has changed the disk', async () => {
-      const { queue, file, read } = await evicted();
-      const text = queue.withoutBlocking(() => {
-        file.pwrite(Buffer.from('!'), file.size());
-        return read(1);
-      });
-      expect({ text, size: file.size() }).toEqual({ text: 'bcd', size: TEXT.length + 1 });
-    });
-
-    it('does not serve loaded bytes that were overwritten meanwhile', async () => {
-      const { time, queue, file, read } = await evicted();
-      const reading = queue.withoutBlocking(() => read(1));
-      file.pwrite(Buffer.from('X'), 2);
-      expect(await time.resolve(Promise.resolve(reading))).toBe('bXd');
     });
   });
 

@@ -24,7 +24,6 @@ import {
 import { FileTree, TreeNode } from './file-tree';
 import { QueuedFile, type QueuedFileOwner } from './queued-file';
 import type { QueuedChange } from './set-aside-changes';
-import { UncachedReads } from './uncached-reads';
 import { WriteBuffer } from './write-buffer';
 
 /** Concurrent syncs of one directory tree. Each occupies a thread of the pool, for as long as its disk stalls. */
@@ -58,7 +57,6 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
   readonly clock: WriteBehindOptions['clock'];
   readonly changes: ChangeQueue;
   readonly buffer: WriteBuffer;
-  readonly uncached = new UncachedReads();
   readonly bytesMax: number;
   isStarted = false;
   blockingReads = 0;
@@ -135,14 +133,6 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
     });
   }
 
-  ifCached<T>(work: () => T): T | undefined {
-    return this.uncached.ifCached(work);
-  }
-
-  withoutBlocking<T>(work: () => T): T | Promise<T> {
-    return this.isStarted ? this.uncached.withoutBlocking(work) : work();
-  }
-
   async listOnDisk(dir: string): Promise<readonly string[]> {
     await this.drained();
     return this.writer.list(dir);
@@ -159,8 +149,6 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
     if (change.kind !== 'close' && this.failure !== undefined) throw this.failure;
     if (this.isStarted && !this.#isClosed) this.changes.add(change, node, lanes);
     else applyChange(this.target, change);
-    const onlyReads = change.kind === 'close' || (change.kind === 'open' && change.options.create !== true);
-    if (!onlyReads) this.uncached.changed();
   }
 
   runSync(sync: () => Promise<void>): Promise<void> {

@@ -1,7 +1,21 @@
 import { timestampMs, ZERO_OFFSET } from '@milena/model';
 import { createMemoryDisk } from '@milena/platform/testing';
 import { readBatchHeader, verifyCrc } from '@milena/record-batch';
-import { at, batch, contents, fileBytes, fill, idempotent, NOW, open, SMALL, valueOf } from './testing/log-fixture';
+import {
+  at,
+  batch,
+  contents,
+  fileBytes,
+  fill,
+  idempotent,
+  newestRecord,
+  NOW,
+  offsetForTime,
+  open,
+  readNow,
+  SMALL,
+  valueOf,
+} from './testing/log-fixture';
 
 describe('appending', () => {
   it('assigns offset and leader epoch to a batch in place and returns its offsets', () => {
@@ -149,7 +163,7 @@ describe('rolling', () => {
 
 describe('reading', () => {
   const read = (log: ReturnType<typeof open>, from: number, upTo: number, maxBytes = 1 << 20, minOneBatch = true) =>
-    log.read({ from: at(from), upTo: at(upTo), maxBytes, minOneBatch });
+    readNow(log, { from: at(from), upTo: at(upTo), maxBytes, minOneBatch });
 
   it('starts at the batch that contains the offset and never passes the upper bound', () => {
     const log = open();
@@ -194,7 +208,7 @@ describe('reading', () => {
     fill(log, 2);
     const pooled = Buffer.alloc(4096);
     const { records } = valueOf(
-      log.read({ from: ZERO_OFFSET, upTo: at(4), maxBytes: 4096, minOneBatch: true, allocate: () => pooled }),
+      readNow(log, { from: ZERO_OFFSET, upTo: at(4), maxBytes: 4096, minOneBatch: true, allocate: () => pooled }),
     );
     expect(records.buffer).toBe(pooled.buffer);
     expect(records.length).toBe(2 * batch(2).length);
@@ -205,7 +219,7 @@ describe('reading', () => {
     const log = open(disk);
     fill(log, 30);
     disk.flipBits('/data/orders-0/00000000000000000000.log', 16, 0x40);
-    const message = expect.stringMatching(/^\/data\/orders-0\/0{20}\.log is corrupt: /);
+    const message = expect.stringContaining('the log in /data/orders-0 is corrupt near offset 0: ');
     expect(read(log, 0, 60)).toMatchObject({ error: { code: 'CORRUPT_MESSAGE', message } });
   });
 });
@@ -218,23 +232,23 @@ describe('lookup by timestamp', () => {
     }
     for (const ms of [0, 5, 10, 11, 195, 200, 389, 390]) {
       const expected = Math.ceil(ms / 10);
-      expect(valueOf(log.offsetForTimestamp(timestampMs(NOW + ms)))).toEqual({
+      expect(valueOf(offsetForTime(log, timestampMs(NOW + ms)))).toEqual({
         offset: expected,
         timestamp: NOW + expected * 10,
         leaderEpoch: expected < 20 ? 1 : 2,
       });
     }
-    expect(valueOf(log.offsetForTimestamp(timestampMs(NOW + 391)))).toBeUndefined();
-    expect(valueOf(log.offsetOfMaxTimestamp())).toEqual({ offset: 39, timestamp: NOW + 390, leaderEpoch: 2 });
+    expect(valueOf(offsetForTime(log, timestampMs(NOW + 391)))).toBeUndefined();
+    expect(valueOf(newestRecord(log))).toEqual({ offset: 39, timestamp: NOW + 390, leaderEpoch: 2 });
   });
 
   it('searches inside a batch and ignores records below the log start offset', () => {
     const log = open();
     const records = [0, 30, 20, 30].map((ms) => ({ value: null, timestamp: timestampMs(NOW + ms) }));
     valueOf(log.appendAsLeader(batch(4, { records }), 0));
-    expect(valueOf(log.offsetForTimestamp(timestampMs(NOW + 15)))?.offset).toBe(1);
-    expect(valueOf(log.offsetOfMaxTimestamp())?.offset).toBe(1);
+    expect(valueOf(offsetForTime(log, timestampMs(NOW + 15)))?.offset).toBe(1);
+    expect(valueOf(newestRecord(log))?.offset).toBe(1);
     valueOf(log.deleteRecordsBefore(at(2)));
-    expect(valueOf(log.offsetForTimestamp(NOW))?.offset).toBe(2);
+    expect(valueOf(offsetForTime(log, NOW))?.offset).toBe(2);
   });
 });

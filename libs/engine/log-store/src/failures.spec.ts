@@ -2,7 +2,7 @@ import { timestampMs } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import { batchesOf } from '@milena/record-batch';
-import { at, batch, contents, fill, DIR, NOW, open, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
+import { at, batch, contents, DIR, fill, NOW, open, readNow, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
 /** Returns the log end offset that would survive a power failure. */
@@ -162,7 +162,7 @@ describe('a failing disk', () => {
     expect(log.recoveryPoint).toBe(reached);
     expect(log.failure?.code).toBe('EIO');
     const read = { from: at(0), upTo: at(6), maxBytes: 100, minOneBatch: true };
-    for (const response of [log.appendAsLeader(batch(1), 0), log.appendAsFollower(batch(1)), log.read(read)]) {
+    for (const response of [log.appendAsLeader(batch(1), 0), log.appendAsFollower(batch(1)), readNow(log, read)]) {
       expect(response).toMatchObject({ ok: false, error: { code: 'KAFKA_STORAGE_ERROR' } });
     }
     expect(() => log.truncateTo(at(0))).toThrow(DiskError);

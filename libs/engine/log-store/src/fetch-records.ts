@@ -6,8 +6,9 @@ import { reportIfCorruptIndex } from './disk-reads/run-read';
 import { localLogStartOffset } from './log-start';
 import type { LogState } from './log-state';
 import type { FailedFetch, FetchedRecords, LogFetch, LogRead, ReadyFetch } from './partition-log-types';
-import { abortedTransactions, findRecords, isRecent } from './query-log';
+import { corruptLog, findAborted, findRecords, isRecent } from './query-log';
 import type { RemoteMiss, RemoteReader, TieredLog } from './remote-reads/remote-reader';
+import { peekSteps, type ReadSteps } from './segments/read-steps';
 import { CorruptTransactionIndex } from './segments/transaction-index';
 
 const EMPTY = Buffer.alloc(0);
@@ -52,7 +53,7 @@ export function fetchRecords(log: LogState, read: LogFetch, owner: TieredLog): F
   if (reader !== undefined && read.from < localLogStartOffset(log) && read.from >= log.logStartOffset)
     return fetchRemote(log, read, { owner, reader });
   // A read of the tail can still miss, in the older entries of a transaction index.
-  const fetched = isRecent(log, read.from) ? log.queue.ifCached(() => fetchTail(log, read)) : undefined;
+  const fetched = isRecent(log, read.from) ? peekSteps(fetchTail(log, read)) : undefined;
   // Only the deferred read looks at the batches, and so can tell whether stale state affects them.
   const mayBeStale =
     log.staleState.offset !== undefined && fetched?.kind === 'ready' && 'abortedTransactions' in fetched;
@@ -99,17 +100,19 @@ function fetchRemote(
   };
 }
 
-/** Reads on the event loop, which is meant for the tail of the log. */
-export function fetchTail(log: LogState, read: LogFetch): ReadyFetch | FailedFetch {
+/** Finds records without verifying them, which is meant for the tail of the log. */
+export function* fetchTail(log: LogState, read: LogFetch): ReadSteps<ReadyFetch | FailedFetch> {
   try {
-    const found = findRecords(log, read);
+    const found = yield* findRecords(log, read);
     if (!found.ok) return { kind: 'failed', error: found.error };
     if (found.value === undefined) return { kind: 'ready', records: EMPTY, nextOffset: read.from };
     const { records, nextOffset } = found.value;
     if (read.listsAborted !== true || records.length === 0) return { kind: 'ready', records, nextOffset };
-    return { kind: 'ready', records, nextOffset, abortedTransactions: abortedTransactions(log, read.from, nextOffset) };
+    const abortedTransactions = yield* findAborted(log, read.from, nextOffset);
+    return { kind: 'ready', records, nextOffset, abortedTransactions };
   } catch (error) {
-    if (!(error instanceof DiskError || error instanceof CorruptTransactionIndex)) throw error;
+    if (!(error instanceof DiskError || error instanceof CorruptTransactionIndex))
+      return { kind: 'failed', error: corruptLog(log, read.from, error).error };
     reportIfCorruptIndex(log, error);
     return { kind: 'failed', error: { code: 'KAFKA_STORAGE_ERROR', message: error.message } };
   }

@@ -1,6 +1,5 @@
 import { maxOffset, type Offset, type TimestampMs } from '@milena/model';
 import { clampTimestamp, decodeRecords, deleteHorizonOf, type BatchHeader } from '@milena/record-batch';
-import type { LogSegment } from './segments/log-segment';
 
 /** The offset and timestamp of a record found by a timestamp lookup. */
 export interface FoundRecord {
@@ -32,21 +31,4 @@ export function newestInBatch(header: BatchHeader, bytes: Buffer): FoundRecord {
   if (header.compression !== 'none') return { ...last, compressedBatch: bytes };
   const record = decodeRecords(bytes).find((each) => each.timestamp === header.maxTimestamp);
   return record === undefined ? last : { offset: record.offset, timestamp: record.timestamp };
-}
-
-/** Finds the first record of a segment with an offset of at least `start` and a timestamp of at least `timestamp`. */
-export function findByTimestamp(segment: LogSegment, timestamp: TimestampMs, start: Offset): FoundRecord | undefined {
-  if (segment.maxTimestamp < timestamp) return undefined;
-  for (const batch of segment.headersFrom(segment.olderUntil(timestamp))) {
-    const found = findInBatch(batch.header, () => segment.bytesOf(batch), { timestamp, start });
-    if (found !== undefined) return found;
-  }
-  return undefined;
-}
-
-/** Finds the record with the largest timestamp in a segment. Returns undefined if no record has a timestamp. */
-export function findMaxTimestamp(segment: LogSegment): FoundRecord | undefined {
-  if (segment.maxTimestamp < 0) return undefined;
-  const batch = segment.find(segment.offsetOfMaxTimestamp);
-  return batch && newestInBatch(batch.header, segment.bytesOf(batch));
 }

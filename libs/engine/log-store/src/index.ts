@@ -23,6 +23,15 @@ export { readSmallFile, readTextFile, replaceFile } from './checkpoints/small-fi
 export { CLEAN_SHUTDOWN_FILE, writeCleanShutdown } from './checkpoints/clean-shutdown-file';
 export { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
 export { scanHeaders } from './segments/batch-scan';
+export {
+  awaitSteps,
+  peekSteps,
+  readAtStartup,
+  readBytes,
+  runSteps,
+  unlessStale,
+  type ReadSteps,
+} from './segments/read-steps';
 export type { PartitionLog } from './partition-log';
 export type { CorruptRange } from './integrity/corrupt-range';
 export type { DiscardedRange } from './integrity/discard-corrupt';

@@ -1,6 +1,6 @@
 import { materializeBytes } from '@milena/bytes';
 import fc from 'fast-check';
-import { at, batch, fill, open, valueOf, locate } from './testing/log-fixture';
+import { at, batch, fill, locate, open, readNow, valueOf } from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
 const complete = { maxBytes: 10_000, minOneBatch: true };
@@ -24,7 +24,7 @@ describe('records that are read lazily', () => {
         (from, upTo, maxBytes, one) => {
           const read = { from, upTo, maxBytes, minOneBatch: one };
           const { records, nextOffset: end } = valueOf(locate(log, read, 0));
-          const expected = valueOf(log.read(read));
+          const expected = valueOf(readNow(log, read));
           expect(materializeBytes(records).equals(expected.records)).toBe(true);
           expect(end).toBeGreaterThanOrEqual(expected.nextOffset);
         },
@@ -46,7 +46,7 @@ describe('records that are read lazily', () => {
     const log = filled();
     const read = { from: log.logStartOffset, upTo: log.logEndOffset, ...complete };
     const located = valueOf(locate(log, read, 0)).records;
-    const expected = valueOf(log.read(read)).records;
+    const expected = valueOf(readNow(log, read)).records;
     fill(log, 100);
     expect(materializeBytes(located).equals(expected)).toBe(true);
   });

@@ -6,7 +6,19 @@ import type { LogConfig } from './log-config';
 import type { PartitionLogOptions } from './partition-log-types';
 import { segmentFileName } from './segments/segment-files';
 import { compact, recordsOf, TableWriter } from './testing/keyed-log';
-import { at, batch, corruptFile, fill, DIR, idempotent, loseTail, open, SMALL, valueOf } from './testing/log-fixture';
+import {
+  at,
+  batch,
+  corruptFile,
+  DIR,
+  fill,
+  idempotent,
+  loseTail,
+  open,
+  readNow,
+  SMALL,
+  valueOf,
+} from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
 const BATCH_BYTES = batch(2).length;
@@ -604,7 +616,7 @@ describe('truncation', () => {
     fill(log, 1);
     expect(log.truncateTo(at(4))).toBe(true);
     fill(log, 1);
-    expect(log.read({ from: at(4), upTo: at(6), maxBytes: 999, minOneBatch: true })).toMatchObject({
+    expect(readNow(log, { from: at(4), upTo: at(6), maxBytes: 999, minOneBatch: true })).toMatchObject({
       value: { nextOffset: 6 },
     });
   });

@@ -18,6 +18,7 @@ import { SegmentGaps } from './checkpoints/segment-gaps';
 import { markedSegments, markSegment, OWN_MARKER_SUFFIX, unmarkSegment } from './checkpoints/segment-markers';
 import { StaleStateMarker } from './checkpoints/stale-state-marker';
 import { UnsyncedMarker } from './checkpoints/unsynced-marker';
+import { unlessCorrupt, type ScannedBatch } from './segments/batch-scan';
 import { LogSegment } from './segments/log-segment';
 import { hasMovedUp, type BatchSurroundings } from './segments/moved-base-offset';
 import { createPlaceholder, isPlaceholder } from './segments/placeholder';
@@ -27,7 +28,7 @@ import { quarantine } from './segments/quarantine';
 import { replayProducers } from './rebuild-producers';
 import { isTornAppend, mayFollowInSegment, overflowsSegment, scanValidBatches } from './segments/scan-valid-batches';
 import { parseSegmentFileName, segmentFileName } from './segments/segment-files';
-import { runReadSteps } from './segments/read-steps';
+import { readAtStartup } from './segments/read-steps';
 import { SegmentList } from './segments/segment-list';
 import { unsupportedMagicAt } from './segments/unsupported-magic';
 import { readTextFile } from './checkpoints/small-file';
@@ -132,7 +133,9 @@ function rejectUnsupported(
 /** The end offset of a segment if it has no offset gaps, computed without the base offsets of its batches. */
 function endWithoutGaps(segment: LogSegment): number {
   let end: number = segment.baseOffset;
-  for (const { header } of segment.headersFrom(segment.baseOffset)) end += header.nextOffset - header.baseOffset;
+  readAtStartup(
+    segment.scanFrom(segment.baseOffset, ({ header }) => void (end += header.nextOffset - header.baseOffset)),
+  );
   return end;
 }
 
@@ -249,7 +252,11 @@ class LogLoader {
       return true;
     }
     const end =
-      isSuspect || !segment.hasSaneIndexes() ? undefined : isLast ? this.#trustedEnd(segment) : segment.baseOffset;
+      isSuspect || !readAtStartup(segment.hasSaneIndexes())
+        ? undefined
+        : isLast
+          ? this.#trustedEnd(segment)
+          : segment.baseOffset;
     if (end === undefined && !isSuspect && !isLast && this.#retainsCorrupt(segment, next)) return true;
     // If only the indexes need rebuilding, leave the epoch cache alone: it is correct and also covers later segments.
     if (end === undefined) return this.#recover(segment, next, isSuspect || this.#rebuildsEpochs);
@@ -262,16 +269,17 @@ class LogLoader {
     const { recoveryPoint } = this.options;
     let end = segment.baseOffset;
     let isLastInPlace = true;
+    const visit = (batch: ScannedBatch): void => {
+      // The scan begins at the batch of the last index entry, which has confirmed its offset.
+      const isIndexed = batch.position === segment.offsetIndex.last?.position;
+      isLastInPlace =
+        isIndexed ||
+        (mayFollowInSegment(batch.header, end, segment.baseOffset) &&
+          !hasMovedUp(segment, batch, this.#surroundings(end, undefined)));
+      end = batch.header.nextOffset;
+    };
     try {
-      for (const batch of segment.headersFrom(segment.offsetIndex.lastOffset)) {
-        // The scan begins at the batch of the last index entry, which has confirmed its offset.
-        const isIndexed = batch.position === segment.offsetIndex.last?.position;
-        isLastInPlace =
-          isIndexed ||
-          (mayFollowInSegment(batch.header, end, segment.baseOffset) &&
-            !hasMovedUp(segment, batch, this.#surroundings(end, undefined)));
-        end = batch.header.nextOffset;
-      }
+      readAtStartup(segment.scanFrom(segment.offsetIndex.lastOffset, visit));
       // No CRC covers a base offset, and that of the last batch decides which offset the next record gets. If the end
       // offset has other evidence, the batch before the last one is corrupt, and the scrubber repairs it.
       return isLastInPlace || end === recoveryPoint || end === endWithoutGaps(segment) ? end : undefined;
@@ -347,7 +355,7 @@ class LogLoader {
    */
   #assignEpochs(segment: LogSegment): boolean {
     try {
-      for (const { header } of segment.headersFrom(segment.baseOffset)) this.#epochRebuilder.add(header);
+      readAtStartup(segment.scanFrom(segment.baseOffset, ({ header }) => this.#epochRebuilder.add(header)));
       return true;
     } catch (error) {
       if (error instanceof MalformedInput) return false;
@@ -470,11 +478,11 @@ class LogLoader {
     const rebuild = { producers, snapshots, segments, localStart, unindexed, log };
     const staleState = StaleStateMarker.read(disk, dir);
     // The scrubber repairs these at once. A consumer that waits for a skipped marker would never read and report it.
-    for (const segment of runReadSteps(replayProducers(rebuild))) {
+    for (const segment of readAtStartup(replayProducers(rebuild))) {
       markCorrupt(segment, segments.endOf(segments.all.indexOf(segment), this.#end));
       staleState.lowerWithoutSync(segment.baseOffset);
     }
-    segments.all.at(-1)?.loadFirstTimestamp();
+    for (const segment of segments.all) readAtStartup(segment.loadFirstTimestamp());
     const durableEnd = minOffset(maxOffset(this.#recoveryPoint, this.#lastGapEnd), this.#end);
     return {
       segments,
@@ -507,7 +515,8 @@ class LogLoader {
     if (this.#end === 0) return undefined;
     const last = addOffset(this.#end, -1);
     if ([NO_EPOCH, this.#epochs.epochAt(last)].includes(found.epochAt(last))) return undefined;
-    const header = unlessMalformed(() => this.#segments.from(last)[0]?.find(last))?.header;
+    const segment = this.#segments.floor(last);
+    const header = segment && readAtStartup(unlessCorrupt(segment.find(last)))?.header;
     if (header === undefined || !this.#epochMarker.isOneBitOff(header)) return undefined;
     const { baseOffset, partitionLeaderEpoch: epoch } = header;
     const before = baseOffset === 0 ? undefined : addOffset(baseOffset, -1);

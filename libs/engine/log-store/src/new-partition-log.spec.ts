@@ -4,7 +4,20 @@ import { createMemoryDisk, createSeededRandom, createVirtualTime, type MemoryDis
 import { encodeTransactionMarker } from '@milena/record-batch';
 import type { LogDirectory } from './directory/log-directory';
 import { openLogDirectory } from './directory/open-log-directory';
-import { at, batch, contents, fill, DIR, idempotent, NOW, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
+import {
+  at,
+  batch,
+  contents,
+  DIR,
+  fill,
+  idempotent,
+  newestRecord,
+  NOW,
+  offsetForTime,
+  SMALL,
+  TOPIC_ID,
+  valueOf,
+} from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
 const ORDERS: TopicPartition = { topic: 'orders', partition: 0 };
@@ -29,8 +42,8 @@ describe('a partition that has never been written to', () => {
     expect(log.truncateTo(at(0))).toBe(false);
     expect(log.deleteRecordsBefore(at(0))).toEqual(success(0));
     expect(log.deleteOldSegments(NOW, at(0))).toBe(0);
-    expect(log.offsetForTimestamp(NOW)).toEqual(success(undefined));
-    expect(log.offsetOfMaxTimestamp()).toEqual(success(undefined));
+    expect(offsetForTime(log, NOW)).toEqual(success(undefined));
+    expect(newestRecord(log)).toEqual(success(undefined));
     log.roll();
     log.assignEpochStartOffset(3, at(0));
     expect(await log.flush()).toBe(0);

@@ -19,10 +19,8 @@ import type { Compaction, CompactionRequest } from './compaction/compaction-requ
 import { findCleanablePart } from './compaction/find-cleanable-part';
 import { deleteOldSegments, deleteRecordsBefore } from './segments/delete-segments';
 import { LogIntegrity } from './integrity/log-integrity';
-import { BackgroundLookup } from './disk-reads/background-lookup';
 import { findGapStart } from './disk-reads/find-gap-start';
 import { PreparedChange } from './disk-reads/prepared-change';
-import { findAborted } from './disk-reads/read-batches';
 import type { LogCorruption } from './disk-reads/read-verified';
 import { runRead } from './disk-reads/run-read';
 import { fetchRecords, type FetchAttempt } from './fetch-records';
@@ -39,11 +37,12 @@ import type {
   TimestampedOffset,
 } from './partition-log-types';
 import { TRUNCATION } from './plan-truncation';
-import { abortedTransactions, offsetForTimestamp, offsetOfMaxTimestamp, readLog } from './query-log';
+import { findAborted, readLog } from './query-log';
 import type { RemoteReader, TieredLog } from './remote-reads/remote-reader';
 import { maxTimestampOf, searchByTime, searchMaxTimestamp } from './remote-reads/search-remote';
 import { renameLog, type FormerLog } from './rename-log';
 import { rollLog } from './roll-log';
+import type { ReadSteps } from './segments/read-steps';
 import type { AbortedTransaction } from './segments/transaction-index';
 import { LogTiering } from './tiering/log-tiering';
 import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
@@ -60,7 +59,6 @@ export class PartitionLog {
   readonly #mirroring = new PreparedChange(MIRRORING);
   #isClosed = false;
   #tiering: LogTiering | undefined;
-  #firstTimestamps: BackgroundLookup | undefined;
 
   constructor(private readonly log: LogState) {}
 
@@ -242,15 +240,16 @@ export class PartitionLog {
 
   /**
    * Returns the aborted transactions with records in [from, upTo), ordered by the offset of their abort marker, which
-   * may be beyond `upTo`. The list is complete up to the last stable offset. Throws DiskError or MalformedInput.
+   * may be beyond `upTo`. The list is complete up to the last stable offset. Errors: CORRUPT_MESSAGE,
+   * KAFKA_STORAGE_ERROR.
    */
-  abortedTransactions(from: Offset, upTo: Offset): readonly AbortedTransaction[] {
-    return abortedTransactions(this.#working(), from, upTo);
-  }
-
-  /** Like `abortedTransactions`, but off the event loop. Errors: CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR. */
   abortedTransactionsAsync(from: Offset, upTo: Offset): Promise<Result<readonly AbortedTransaction[]>> {
-    return this.#guardedAsync(() => runRead(this.log, async () => success(await findAborted(this.log, from, upTo))));
+    const { log } = this;
+    return this.#guardedAsync(() =>
+      runRead(log, function* () {
+        return success(yield* findAborted(log, from, upTo));
+      }),
+    );
   }
 
   /** The KAFKA_STORAGE_ERROR that methods return because the log has failed or is closed; otherwise undefined. */
@@ -331,15 +330,17 @@ export class PartitionLog {
   }
 
   /**
-   * Reads complete batches from one segment on the event loop, however old they are, and without verifying them. For
-   * callers that cannot wait, such as Raft. Errors: those of `fetch`. Throws DiskError.
+   * Reads complete batches from one segment without verifying them, for an owner that does so itself, as Raft does. Errors:
+   * those of `fetch`. Throws DiskError.
    */
-  read(read: LogRead): Result<LogReadResult> {
-    return this.#guarded(() => readLog(this.log, read));
+  *read(read: LogRead): ReadSteps<Result<LogReadResult>> {
+    return this.unusable ?? (yield* readLog(this.log, read));
   }
 
   /**
-   * Like `offsetForTimestamp`, but off the event loop and in the remote log too. Errors: those of `fetch`, and
+   * Finds the first record at or above both the log start offset and `from` whose timestamp is at least `timestamp`, in the
+   * remote log too; success(undefined) if there is none. For a compressed batch, the offset is its base offset or `from`,
+   * whichever is higher. Errors: those of `fetch`, and
    * REQUEST_TIMED_OUT if the object store has not responded by the monotonic time `deadlineMs`.
    */
   offsetForTimestampAsync(
@@ -350,7 +351,10 @@ export class PartitionLog {
     return this.#guardedAsync(() => searchByTime({ log: this.log, owner: this, deadlineMs }, timestamp, from));
   }
 
-  /** Like `offsetOfMaxTimestamp`, in the manner and with the errors of `offsetForTimestampAsync`. */
+  /**
+   * Finds the first record with the largest timestamp (ListOffsets -3), with the errors of `offsetForTimestampAsync`. For a
+   * compressed batch, the offset is its last offset.
+   */
   offsetOfMaxTimestampAsync(deadlineMs = 0): Promise<Result<TimestampedOffset | undefined>> {
     return this.#guardedAsync(() => searchMaxTimestamp({ log: this.log, owner: this, deadlineMs }));
   }
@@ -389,23 +393,6 @@ export class PartitionLog {
    */
   async gapStartBefore(at: Offset): Promise<Offset> {
     return this.unusable === undefined ? findGapStart(this.log, at) : at;
-  }
-
-  /**
-   * Finds the first record at or above both the log start offset and `from` whose timestamp is at least `timestamp`;
-   * success(undefined) if there is none. For a compressed batch, the offset is its base offset or `from`, whichever is
-   * higher.
-   */
-  offsetForTimestamp(timestamp: TimestampMs, from?: Offset): Result<TimestampedOffset | undefined> {
-    return this.#guarded(() => offsetForTimestamp(this.log, timestamp, from));
-  }
-
-  /**
-   * Finds the first record with the largest timestamp (ListOffsets -3). For a compressed batch, the offset is its last
-   * offset.
-   */
-  offsetOfMaxTimestamp(): Result<TimestampedOffset | undefined> {
-    return this.#guarded(() => offsetOfMaxTimestamp(this.log));
   }
 
   /**
@@ -466,9 +453,9 @@ export class PartitionLog {
     return deleteOldSegments(this.#working(), now, highWatermark);
   }
 
-  /** Returns the part of the log that is eligible for compaction. After a start, `delayMs` may be too low in the first call. */
+  /** Returns the part of the log that is eligible for compaction. */
   cleanable(bounds: CleanableBounds): CleanablePart {
-    return findCleanablePart(this.log, bounds, (this.#firstTimestamps ??= new BackgroundLookup(this.log)));
+    return findCleanablePart(this.log, bounds);
   }
 
   /**

@@ -7,7 +7,7 @@ import { replayProducers } from './rebuild-producers';
 import type { ReplayedProducers } from './replace-producers';
 import { scanHeaders, type ScannedBatch } from './segments/batch-scan';
 import type { LogSegment, SegmentCut } from './segments/log-segment';
-import { readStep, type ReadSteps } from './segments/read-steps';
+import type { ReadSteps } from './segments/read-steps';
 
 /** What a truncation will do. Applying it needs no read. */
 export type TruncationPlan =
@@ -45,13 +45,11 @@ function* planTruncation(log: LogState, wanted: Offset): ReadSteps<TruncationPla
   if (segment === undefined || to < segment.baseOffset) return { kind: 'everything', to };
   const first = segment.isPlaceholder
     ? { position: 0, header: { baseOffset: to } }
-    : yield* readStep(() => firstBatchToTruncate(segment, to, next?.baseOffset ?? log.logEndOffset));
+    : yield* firstBatchToTruncate(segment, to, next?.baseOffset ?? log.logEndOffset);
   // Batches cannot be split, so truncating inside a batch removes all of it.
   const end = first === undefined ? to : minOffset(to, first.header.baseOffset);
   const position = first?.position ?? segment.size;
-  const writtenEndOffset = (yield* readStep(() => endOfBatchAt(segment, position))) ?? segment.baseOffset;
-  // The next append must not wait for the disk either, to learn whether the segment is old enough to roll.
-  if (first === undefined) yield* readStep(() => segment.loadFirstTimestamp());
+  const writtenEndOffset = (yield* endOfBatchAt(segment, position)) ?? segment.baseOffset;
   const producers = yield* producersBefore(log, { segment, position, offset: end });
   const cut = first === undefined ? undefined : yield* segment.planCut(position, end);
   return { kind: 'end', to, end, writtenEndOffset, segment, cut, producers };
@@ -79,16 +77,18 @@ function* endOfBatchesBelow({ segments, logStartOffset }: LogState, to: Offset):
   for (const segment of segments.all
     .filter(({ baseOffset, isPlaceholder }) => baseOffset < to && !isPlaceholder)
     .reverse()) {
-    const end = yield* readStep(() => endOfBatchAt(segment, segment.find(to)?.position ?? segment.size));
+    const end = yield* endOfBatchAt(segment, (yield* segment.find(to))?.position ?? segment.size);
     if (end !== undefined) return maxOffset(start, end);
   }
   return start;
 }
 
 /** Returns the offset after the batch that ends at the file position `position`, or undefined for position 0. */
-function endOfBatchAt(segment: LogSegment, position: number): Offset | undefined {
+function* endOfBatchAt(segment: LogSegment, position: number): ReadSteps<Offset | undefined> {
   if (position === 0) return undefined;
-  return [...scanHeaders(segment.file, segment.batchStartBefore(position - 1), position)].at(-1)?.header.nextOffset;
+  const start = yield* segment.batchStartBefore(position - 1);
+  const isLast = (batch: ScannedBatch): boolean => batch.position + batch.header.sizeInBytes === position;
+  return (yield* scanHeaders(segment.file, start, position, isLast))?.header.nextOffset;
 }
 
 /**
@@ -96,19 +96,18 @@ function endOfBatchAt(segment: LogSegment, position: number): Offset | undefined
  * the CRC does not cover them, and a corrupt one could cause batches below `to` to be truncated too. Compaction leaves
  * offset gaps between batches, so the batch after the truncation point is checked as well.
  */
-function firstBatchToTruncate(segment: LogSegment, to: Offset, end: Offset): ScannedBatch | undefined {
+function* firstBatchToTruncate(segment: LogSegment, to: Offset, end: Offset): ReadSteps<ScannedBatch | undefined> {
   let found: ScannedBatch | undefined;
-  let next: Offset | undefined;
-  for (const batch of segment.headersFrom(to)) {
+  let next = -Infinity;
+  const following = yield* segment.scanFrom(to, (batch) => {
     const { baseOffset, lastOffset, nextOffset } = batch.header;
-    if (next !== undefined && baseOffset < next) {
-      throw new MalformedInput(`batch starts at offset ${baseOffset}, expected ${next} or higher`);
-    }
-    if (found !== undefined) return found;
+    if (baseOffset < next) throw new MalformedInput(`batch starts at offset ${baseOffset}, expected ${next} or higher`);
+    if (found !== undefined) return true;
     if (lastOffset >= to) found = batch;
     next = nextOffset;
-  }
-  if (next !== undefined && next > end)
+    return false;
+  });
+  if (following === undefined && next > end)
     throw new MalformedInput(`last batch ends at offset ${next}, beyond the segment end offset ${end}`);
   return found;
 }

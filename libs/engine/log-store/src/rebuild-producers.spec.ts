@@ -4,7 +4,7 @@ import { encodeTransactionMarker } from '@milena/record-batch';
 import { DEFAULT_LOG_CONFIG } from './log-config';
 import type { PartitionLog } from './partition-log';
 import { compact, later } from './testing/keyed-log';
-import { at, batch, DIR, idempotent, logName, NOW, open, valueOf } from './testing/log-fixture';
+import { abortedIn, at, batch, DIR, idempotent, logName, NOW, open, valueOf } from './testing/log-fixture';
 
 const ID = producerId(1);
 const MAGIC_AT = 16;
@@ -68,7 +68,7 @@ it('the truncation of a marker reopens its transaction, also after every produce
   log.truncateTo(at(1));
   expect(log.lastStableOffset(at(1))).toBe(0);
   valueOf(log.appendAsLeader(abort(), 1));
-  expect(log.abortedTransactions(at(0), at(2))).toMatchObject([{ producerId: ID, firstOffset: 0, lastOffset: 1 }]);
+  expect(abortedIn(log, at(0), at(2))).toMatchObject([{ producerId: ID, firstOffset: 0, lastOffset: 1 }]);
 });
 
 it('a truncation and a restart both replay the batches from the log start offset', async () => {
@@ -157,7 +157,7 @@ describe('with the log start offset inside a batch', () => {
   it('its transaction stays aborted after a restart', async () => {
     const abort = encodeTransactionMarker({ ...PRODUCER, coordinatorEpoch: 0, outcome: 'abort', timestamp: NOW });
     const log = await recovered([transactional(), abort]);
-    expect(log.abortedTransactions(at(1), at(3))).toMatchObject([{ producerId: ID, firstOffset: 0, lastOffset: 2 }]);
+    expect(abortedIn(log, at(1), at(3))).toMatchObject([{ producerId: ID, firstOffset: 0, lastOffset: 2 }]);
   });
 });
 

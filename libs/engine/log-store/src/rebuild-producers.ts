@@ -4,14 +4,16 @@ import { verifyCrc } from '@milena/record-batch';
 import type { ProducerState } from '@milena/replication';
 import { expireProducersEarly, type ProducerExpiry } from './expire-producers-early';
 import type { LogState } from './log-state';
-import { loggedBatch, updateProducerState } from './logged-batch';
+import { loggedBatch, updateProducerState, type LoggedBatch } from './logged-batch';
 import type { BatchBoundary } from './segments/batch-boundary';
-import { scanHeaders, STEP_BYTES, type ScannedBatch } from './segments/batch-scan';
-import { FileWindow } from './segments/file-window';
+import { scanHeaders, type ScannedBatch } from './segments/batch-scan';
 import type { LogSegment } from './segments/log-segment';
 import type { ProducerSnapshots } from './checkpoints/producer-snapshots';
-import { readStep, type ReadSteps } from './segments/read-steps';
+import { readBytes, type ReadSteps } from './segments/read-steps';
 import type { SegmentList } from './segments/segment-list';
+
+/** The bytes of a segment whose batches are replayed together. */
+const STEP_BYTES = 128 * 1024;
 
 /** The inputs of a producer state rebuild, and the state to fill. */
 export interface ProducerRebuild {
@@ -34,7 +36,7 @@ export interface ProducerRebuild {
  */
 export function* replayProducers(rebuild: ProducerRebuild): ReadSteps<ReadonlySet<LogSegment>> {
   const { producers, snapshots, segments, localStart, unindexed = [], log, upTo } = rebuild;
-  const newest = yield* readStep(() => snapshots.loadNewest(localStart, upTo?.offset ?? unindexed[0]?.baseOffset));
+  const newest = yield* snapshots.loadNewest(localStart, upTo?.offset ?? unindexed[0]?.baseOffset);
   const compactedUpTo = maxOffset(log.purgeMarker.offset, log.firstDirtyOffset);
   // A transaction whose marker compaction has removed since the snapshot would stay open for ever.
   const isOutdated = newest.offset < compactedUpTo && newest.entries.some((each) => each.currentTxnFirstOffset >= 0);
@@ -52,10 +54,9 @@ export function* replayProducers(rebuild: ProducerRebuild): ReadSteps<ReadonlySe
       // Recovery has just verified the segments that it left unindexed.
       closedAt: indexed === undefined ? replayed[index + 1]?.baseOffset : undefined,
     };
-    let position = yield* readStep(() => segment.indexedPosition(maxOffset(snapshot.offset, segment.baseOffset)));
+    let { position } = yield* segment.boundaryBefore(snapshot.offset);
     while (position < range.end) {
-      const start = position;
-      const { batches, next, hasSkipped } = yield* readStep(() => readBatches(range, start));
+      const { batches, next, hasSkipped } = yield* readBatches(range, position);
       for (const batch of batches) updateProducerState(producers, batch, indexed);
       expireProducersEarly(producers, log);
       if (hasSkipped) corrupt.add(segment);
@@ -78,33 +79,40 @@ interface ReplayedRange {
  * Reads one step's batches of producers. Leaves out the corrupt batches of a closed segment, which stay in the log until they
  * are repaired. Their headers could invent a producer, or a transaction that never ends.
  */
-function readBatches(range: ReplayedRange, start: number) {
+function* readBatches(
+  range: ReplayedRange,
+  start: number,
+): ReadSteps<{ readonly batches: readonly LoggedBatch[]; readonly next: number; readonly hasSkipped: boolean }> {
   const { segment, from, closedAt } = range;
-  const { scanned, next, isBroken } = scanStep(range, start);
-  const window = new FileWindow(segment.file, next);
-  const isIntact = ({ header, position }: ScannedBatch): boolean =>
+  const { scanned, next, isBroken } = yield* scanStep(range, start);
+  const needsBytes = scanned.some(({ header }) => closedAt !== undefined || header.isControl);
+  const bytes = yield* readBytes(segment.file, start, needsBytes ? next - start : 0);
+  const bytesOf = ({ header, position }: ScannedBatch): Buffer =>
+    bytes.subarray(position - start, position - start + header.sizeInBytes);
+  const isIntact = (batch: ScannedBatch): boolean =>
     closedAt === undefined ||
-    (header.baseOffset >= segment.baseOffset &&
-      header.nextOffset <= closedAt &&
-      verifyCrc(window.bytes(position, header.sizeInBytes)));
+    (batch.header.baseOffset >= segment.baseOffset && batch.header.nextOffset <= closedAt && verifyCrc(bytesOf(batch)));
   const intact = scanned.filter(isIntact);
   const batches = intact
     // Without a snapshot, the replay begins at the log start offset, which DeleteRecords can move into a batch.
     .filter(({ header }) => header.lastOffset >= from)
-    .map((batch) => loggedBatch(batch.header, () => segment.bytesOf(batch)));
+    .map((batch) => loggedBatch(batch.header, () => bytesOf(batch)));
   return { batches, next: isBroken ? range.end : next, hasSkipped: isBroken || intact.length < scanned.length };
 }
 
 /** An invalid header ends the scan of its segment. It must not prevent the rest of the log from loading. */
-function scanStep({ segment, end }: ReplayedRange, start: number) {
+function* scanStep(
+  { segment, end }: ReplayedRange,
+  start: number,
+): ReadSteps<{ readonly scanned: readonly ScannedBatch[]; readonly next: number; readonly isBroken: boolean }> {
   const scanned: ScannedBatch[] = [];
   let next = start;
   try {
-    for (const batch of scanHeaders(segment.file, start, end)) {
+    yield* scanHeaders(segment.file, start, end, (batch) => {
       if (batch.header.producerId !== NO_PRODUCER_ID) scanned.push(batch);
       next += batch.header.sizeInBytes;
-      if (next - start >= STEP_BYTES) break;
-    }
+      return next - start >= STEP_BYTES;
+    });
     return { scanned, next, isBroken: false };
   } catch (error) {
     if (!(error instanceof MalformedInput)) throw error;

@@ -1,7 +1,7 @@
 import { NO_OFFSET, offset, producerId } from '@milena/model';
 import { createMemoryDisk } from '@milena/platform/testing';
 import { encodeTransactionMarker, type TransactionOutcome } from '@milena/record-batch';
-import { at, batch, corruptFile, fileBytes, NOW, open, valueOf } from './testing/log-fixture';
+import { abortedIn, at, batch, corruptFile, fileBytes, fill, NOW, open, valueOf } from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
 /** Appends a transactional batch with the producer's next sequence number. */
@@ -18,9 +18,9 @@ function end(log: PartitionLog, id: number, outcome: TransactionOutcome): void {
 
 /** Returns the aborted transactions in a range as `producer:first..marker`. */
 function aborted(log: PartitionLog, from = 0, upTo: number = log.logEndOffset): readonly string[] {
-  return log
-    .abortedTransactions(at(from), at(upTo))
-    .map(({ producerId: id, firstOffset, lastOffset }) => `${id}:${firstOffset}..${lastOffset}`);
+  return abortedIn(log, at(from), at(upTo)).map(
+    ({ producerId: id, firstOffset, lastOffset }) => `${id}:${firstOffset}..${lastOffset}`,
+  );
 }
 
 /** Fills several segments with overlapping transactions of two producers. Producer 1 always aborts. */
@@ -66,12 +66,12 @@ describe('transactions in a log', () => {
     const log = open();
     busy(log);
     expect(log.segmentCount).toBeGreaterThan(4);
-    const all = log.abortedTransactions(at(0), log.logEndOffset);
+    const all = abortedIn(log, at(0), log.logEndOffset);
     expect(all).toHaveLength(16);
     for (let from = 0; from < log.logEndOffset; from += 3) {
       for (let upTo = from + 1; upTo <= log.logEndOffset; upTo += 5) {
         const wanted = all.filter((each) => each.lastOffset >= from && each.firstOffset < upTo);
-        expect(log.abortedTransactions(at(from), at(upTo))).toEqual(expect.arrayContaining(wanted));
+        expect(abortedIn(log, at(from), at(upTo))).toEqual(expect.arrayContaining(wanted));
       }
     }
   });
@@ -151,5 +151,45 @@ describe('transactions in a log', () => {
     write(log, 1);
     const outside = batch(1, { producerId: producerId(1), producerEpoch: 0, baseSequence: 2 });
     expect(log.appendAsLeader(outside, 0)).toMatchObject({ error: { code: 'INVALID_TXN_STATE' } });
+  });
+});
+
+describe('the search for aborted transactions', () => {
+  /** Counts the segments whose transaction index a search of the first records visits. */
+  function visits(log: PartitionLog): number {
+    let count = 0;
+    for (const { transactionIndex } of log['log'].segments.all) {
+      const find = transactionIndex.find.bind(transactionIndex);
+      transactionIndex.find = (from, upTo) => ((count += 1), find(from, upTo));
+    }
+    aborted(log, 0, 2);
+    return count;
+  }
+
+  it.each(['commit', 'abort'] as const)('skips the later segments of a log whose last outcome is %s', (outcome) => {
+    const log = open();
+    for (let index = 0; index < 200; index += 1) {
+      write(log, 1);
+      end(log, 1, index < 199 ? 'commit' : outcome);
+    }
+    expect({ visits: visits(log), isLong: log.segmentCount > 20 }).toEqual({ visits: 0, isLong: true });
+  });
+
+  it('finds a transaction whose marker is many segments later, until a truncation removes that', () => {
+    const log = open();
+    write(log, 1);
+    fill(log, 60);
+    const marker = log.logEndOffset;
+    end(log, 1, 'abort');
+    const whileActive = aborted(log, 0, 2);
+    fill(log, 60);
+    const whileClosed = aborted(log, 0, 2);
+    log.truncateTo(marker);
+    const found = [`1:0..${marker}`];
+    expect({ whileActive, whileClosed, truncated: aborted(log, 0, 2) }).toEqual({
+      whileActive: found,
+      whileClosed: found,
+      truncated: [],
+    });
   });
 });

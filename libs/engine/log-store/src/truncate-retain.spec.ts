@@ -1,7 +1,21 @@
 import { timestampMs, ZERO_OFFSET } from '@milena/model';
 import { createMemoryDisk } from '@milena/platform/testing';
 import { readBatchHeader } from '@milena/record-batch';
-import { at, batch, contents, fill, DIR, idempotent, NOW, open, SMALL, valueOf } from './testing/log-fixture';
+import {
+  at,
+  batch,
+  contents,
+  DIR,
+  fill,
+  idempotent,
+  newestRecord,
+  NOW,
+  offsetForTime,
+  open,
+  readNow,
+  SMALL,
+  valueOf,
+} from './testing/log-fixture';
 
 describe('truncating', () => {
   it('removes everything from an offset on, in complete batches, across segments', () => {
@@ -21,7 +35,9 @@ describe('truncating', () => {
   it('invalidates the cached position of the last read', () => {
     const log = open();
     const read = (from: number) => {
-      const { records } = valueOf(log.read({ from: at(from), upTo: log.logEndOffset, maxBytes: 1, minOneBatch: true }));
+      const { records } = valueOf(
+        readNow(log, { from: at(from), upTo: log.logEndOffset, maxBytes: 1, minOneBatch: true }),
+      );
       return records.length === 0 ? undefined : readBatchHeader(records).baseOffset;
     };
     fill(log, 4, { records: 2 });
@@ -59,12 +75,12 @@ describe('truncating', () => {
       valueOf(log.appendAsLeader(batch(1, { timestamp: timestampMs(NOW + index) }), 0));
     }
     log.truncateTo(at(17));
-    expect(valueOf(log.offsetOfMaxTimestamp())?.offset).toBe(16);
+    expect(valueOf(newestRecord(log))?.offset).toBe(16);
     const before = contents(log);
     disk.crash('keep');
     const reopened = open(disk);
     expect(contents(reopened)).toEqual(before);
-    expect(valueOf(reopened.offsetOfMaxTimestamp())?.offset).toBe(16);
+    expect(valueOf(newestRecord(reopened))?.offset).toBe(16);
   });
 
   it('restarts the log at an offset below or above the old log', () => {
@@ -137,7 +153,7 @@ describe('deleting old segments', () => {
     const deleted = log.deleteOldSegments(now, at(60));
     expect(deleted).toBeGreaterThan(1);
     expect(log.logStartOffset).toBeLessThanOrEqual(31);
-    expect(valueOf(log.offsetForTimestamp(timestampMs(NOW + 3000)))?.offset).toBe(30);
+    expect(valueOf(offsetForTime(log, timestampMs(NOW + 3000)))?.offset).toBe(30);
   });
 
   it('rolls and deletes even the active segment when all of it is too old', () => {

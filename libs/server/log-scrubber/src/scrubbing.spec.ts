@@ -164,20 +164,20 @@ describe('a repair on a broker that started without producer snapshots', () => {
     return fixture;
   }
 
-  function derivedState(fixture: ScrubberFixture, id: number) {
+  async function derivedState(fixture: ScrubberFixture, id: number) {
     const replica = replicaOn(fixture, id);
     const { log } = replica;
     return {
       lastStableOffset: replica.readableEnd('committed'),
-      aborted: log.abortedTransactions(log.logStartOffset, log.logEndOffset),
+      aborted: await log.abortedTransactionsAsync(log.logStartOffset, log.logEndOffset),
       producers: [...log.producers()],
     };
   }
 
   test.each([0, 1, 2, 3, 4, 5])('rebuilds what was derived from the batch at offset %i, for good', async (at) => {
     const fixture = await transactions();
-    const expected = derivedState(fixture, 1);
-    expect(expected).toMatchObject({ lastStableOffset: 5, aborted: [{ firstOffset: 0, lastOffset: 2 }] });
+    const expected = await derivedState(fixture, 1);
+    expect(expected).toMatchObject({ lastStableOffset: 5, aborted: { value: [{ firstOffset: 0, lastOffset: 2 }] } });
     fixture.kill(2);
     const disk = fixture.disk(2);
     for (const name of disk.list(DIR)) if (name.endsWith('.snapshot')) disk.removeFile(`${DIR}/${name}`);
@@ -186,11 +186,11 @@ describe('a repair on a broker that started without producer snapshots', () => {
     await fixture.start(2);
     await fixture.time.advance(10_000);
     expect(disk.list(DIR).filter((name) => name.endsWith('.quarantined'))).toHaveLength(1);
-    expect(derivedState(fixture, 2)).toEqual(expected);
+    expect(await derivedState(fixture, 2)).toEqual(expected);
     fixture.kill(2, 'power');
     await fixture.start(2);
     await fixture.time.advance(1000);
-    expect(derivedState(fixture, 2)).toEqual(expected);
+    expect(await derivedState(fixture, 2)).toEqual(expected);
   });
 });
 
@@ -210,9 +210,9 @@ test('the log scrubber rebuilds a transaction index that was deleted before it h
   await fixture.start(2);
   await fixture.time.advance(11_000);
   const { log } = replicaOn(fixture, 2);
-  expect(log.abortedTransactions(log.logStartOffset, log.logEndOffset)).toMatchObject([
-    { firstOffset: 0, lastOffset: 1 },
-  ]);
+  expect(await log.abortedTransactionsAsync(log.logStartOffset, log.logEndOffset)).toMatchObject({
+    value: [{ firstOffset: 0, lastOffset: 1 }],
+  });
   expect(log.integrity.hasStaleState).toBe(false);
 });
 

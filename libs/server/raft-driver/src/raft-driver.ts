@@ -352,8 +352,7 @@ class Driver implements RaftDriver {
     const snapshots = this.#snapshots;
     const highWatermark = this.highWatermark();
     if (this.#phase !== 'running' || this.#repair !== undefined || highWatermark === undefined) return undefined;
-    const queue = this.#disk?.queue;
-    return queue && log && snapshots && { nodeId: this.nodeId, queue, log, snapshots, highWatermark };
+    return log && snapshots && { nodeId: this.nodeId, log, snapshots, highWatermark };
   }
 
   #serve(serviceHost: NonNullable<RaftDriverOptions['serviceHost']>): RaftService {

@@ -114,24 +114,23 @@ class Pump implements RaftPump {
 
   constructor(options: RaftPumpOptions) {
     this.#options = options;
-    const { driver, queue, log, snapshots } = options;
+    const { driver, log, snapshots } = options;
     const { clock, timers, logger, disk } = driver.platform;
     const raftLog = createMetadataRaftLog(log, snapshots, (id) => this.#snapshots.verify(id));
     const onFatal = (error: unknown): void => this.#fail(error);
-    this.#reads = new ReplicaReads({ queue, log: raftLog, leaderEpoch: () => this.#ledEpoch, onFatal });
+    this.#reads = new ReplicaReads({ log: raftLog, leaderEpoch: () => this.#ledEpoch, onFatal });
     const stored = { log: this.#reads.log, restored: options.restored, bootstrap: options.bootstrap };
     this.#raft = raftOfDriver(driver, stored, () => this.#tracing?.election.won());
     this.#leadership = this.#raft.leadership;
     const { clusterId, settings } = driver;
     const { fetchTimeoutMs } = { ...DEFAULT_RAFT_SETTINGS, ...settings };
-    this.#logId = new LogId({ disk, logger, log, read: raftLog.read });
+    this.#logId = new LogId({ disk, logger, log, records: raftLog.records, onFatal });
     this.#contact = new LeaderContact({ clock, logger, clusterId, logId: this.#logId, fetchTimeoutMs });
     this.#quorumState = options.restored;
     this.#wantedState = options.restored;
     this.#metrics = this.#measure();
     this.#tracing = driver.platform.tracer.isOn ? new RaftTracing(driver) : undefined;
     this.#delivery = createCommitDelivery({
-      queue,
       log: raftLog,
       snapshots,
       timers,
@@ -406,10 +405,9 @@ class Pump implements RaftPump {
   }
 
   #manageSnapshots(): SnapshotManager {
-    const { driver, queue, log, snapshots } = this.#options;
+    const { driver, log, snapshots } = this.#options;
     return new SnapshotManager({
       platform: driver.platform,
-      queue,
       log,
       snapshots,
       raft: this.#raft,

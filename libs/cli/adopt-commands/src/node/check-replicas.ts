@@ -1,6 +1,12 @@
 import { MalformedInput } from '@milena/bytes';
 import type { ServerConfig } from '@milena/config-schema';
-import { CLEAN_SHUTDOWN_FILE, parseLeaderEpochCheckpoint, readTextFile, scanHeaders } from '@milena/log-store';
+import {
+  CLEAN_SHUTDOWN_FILE,
+  parseLeaderEpochCheckpoint,
+  readAtStartup,
+  readTextFile,
+  scanHeaders,
+} from '@milena/log-store';
 import { isInternalTopic, type MetadataRecord, type PartitionRecord } from '@milena/metadata';
 import { parseTopicPartition, type Uuid } from '@milena/model';
 import type { Disk } from '@milena/platform';
@@ -115,10 +121,11 @@ function scanSegment(disk: Disk, path: string): { isCompressed: boolean; maxTime
   try {
     let isCompressed = false;
     let maxTimestamp: number | undefined;
-    for (const { header } of scanHeaders(file, 0, file.size())) {
+    const scan = scanHeaders(file, 0, file.size(), ({ header }) => {
       isCompressed ||= header.compression !== 'none';
       maxTimestamp = Math.max(maxTimestamp ?? -1, header.maxTimestamp);
-    }
+    });
+    readAtStartup(scan);
     return { isCompressed, maxTimestamp };
   } finally {
     file.close();

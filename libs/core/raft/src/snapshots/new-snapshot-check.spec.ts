@@ -1,7 +1,7 @@
 import { offset } from '@milena/model';
 import { checkNewSnapshot } from './new-snapshot-check';
 import { MemoryRaftLog } from '../testing/memory-raft-log';
-import { encodeTextBatch, textBatches } from '../testing/transcripts/text-batches';
+import { encodeTextBatch } from '../testing/transcripts/text-batches';
 
 /** Batches of two records at 0, 2, 4 and 6; the last two are of epoch 3. Everything before 6 is committed. */
 function check(end: number, epoch: number, snapshotAt?: number): string {
@@ -18,10 +18,7 @@ function check(end: number, epoch: number, snapshotAt?: number): string {
     log.makeSnapshot(offset(snapshotAt));
     log.cleanTo({ offset: offset(snapshotAt), epoch: 0 });
   }
-  const result = checkNewSnapshot(
-    { log, batches: textBatches, highWatermark: offset(6) },
-    { offset: offset(end), epoch },
-  );
+  const result = checkNewSnapshot({ log, highWatermark: offset(6) }, { offset: offset(end), epoch }, end % 2 === 0);
   return result.ok ? 'ok' : result.error.message;
 }
 

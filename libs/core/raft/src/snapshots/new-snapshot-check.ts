@@ -1,6 +1,5 @@
 import { failure, success, type Offset, type OffsetAndEpoch, type Result } from '@milena/model';
 import { continuesSnapshot } from '../replication/epoch-ends';
-import type { RaftBatches } from '../raft-batches';
 import type { RaftLog } from '../raft-log';
 
 /**
@@ -9,18 +8,17 @@ import type { RaftLog } from '../raft-log';
  * INVALID_REQUEST.
  */
 export function checkNewSnapshot(
-  replica: { readonly log: RaftLog; readonly batches: RaftBatches; readonly highWatermark: Offset | undefined },
+  replica: { readonly log: RaftLog; readonly highWatermark: Offset | undefined },
   id: OffsetAndEpoch,
+  endsWithBatch: boolean,
 ): Result<undefined> {
-  const { log, batches, highWatermark = 0 } = replica;
+  const { log, highWatermark = 0 } = replica;
   if (id.offset > highWatermark) return reject(`ends above the high watermark ${highWatermark}`);
   if (id.offset < log.startOffset() || !continuesSnapshot(log, id)) return reject('id matches no record in the log');
   const latest = log.latestSnapshot();
   if (id.offset <= (latest?.offset ?? 0))
     return reject(`is not newer than the latest snapshot, which ends at offset ${latest?.offset ?? 0}`);
-  const [next] = id.offset === log.endOffset() ? [] : batches.read(log.read(id.offset, 1));
-  if (next !== undefined && next.baseOffset !== id.offset) return reject('ends inside a batch');
-  return success(undefined);
+  return endsWithBatch ? success(undefined) : reject('ends inside a batch');
 }
 
 function reject(reason: string): Result<undefined> {

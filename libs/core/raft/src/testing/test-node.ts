@@ -179,7 +179,7 @@ export class TestNode implements NetworkPeer {
     const highWatermark = raft?.highWatermark;
     if (raft === undefined || highWatermark === undefined) return 'has no high watermark';
     const id = { offset: highWatermark, epoch: Number(log.history()[highWatermark - 1]?.split(':', 1)[0]) };
-    const allowed = checkNewSnapshot({ log, batches: textBatches, highWatermark }, id);
+    const allowed = checkNewSnapshot({ log, highWatermark }, id, true);
     if (!allowed.ok) return allowed.error.message;
     log.makeSnapshot(highWatermark);
     return `has snapshot ${id.offset}-${id.epoch}`;

@@ -3,6 +3,7 @@ import { ZERO_OFFSET, type Offset } from '@milena/model';
 import { DiskError, type Disk, type Logger } from '@milena/platform';
 import type { ProducerEntry, ProducerState } from '@milena/replication';
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot';
+import { readBytes, type ReadSteps } from '../segments/read-steps';
 import { parseSegmentFileName, segmentFileName } from '../segments/segment-files';
 import { writeFile } from './small-file';
 
@@ -44,12 +45,13 @@ export class ProducerSnapshots {
    * Loads the newest valid snapshot between `start` and `latest`, deleting corrupt ones. Returns an empty state at
    * `start` if there is none.
    */
-  loadNewest(start: Offset = ZERO_OFFSET, latest?: Offset): LoadedProducers {
+  *loadNewest(start: Offset = ZERO_OFFSET, latest?: Offset): ReadSteps<LoadedProducers> {
     for (const at of this.offsets().toReversed()) {
       if (at < start) break;
-      if (latest !== undefined && at > latest) continue;
+      // Retention may have deleted it during an earlier read.
+      if ((latest !== undefined && at > latest) || !this.disk.exists(this.#path(at))) continue;
       try {
-        return { offset: at, entries: this.#read(at) };
+        return { offset: at, entries: yield* this.#read(at) };
       } catch (error) {
         const isDeleted = error instanceof DiskError && error.code === 'ENOENT';
         if (!(isDeleted || error instanceof MalformedInput)) throw error;
@@ -73,11 +75,10 @@ export class ProducerSnapshots {
     this.disk.removeFile(this.#path(at));
   }
 
-  #read(at: Offset): readonly ProducerEntry[] {
+  *#read(at: Offset): ReadSteps<readonly ProducerEntry[]> {
     const file = this.disk.open(this.#path(at), { readOnly: true });
     try {
-      const bytes = Buffer.allocUnsafe(file.size());
-      return decodeProducerSnapshot(bytes.subarray(0, file.pread(bytes, 0)));
+      return decodeProducerSnapshot(yield* readBytes(file, 0, file.size()));
     } finally {
       file.close();
     }

@@ -45,7 +45,7 @@ export async function cleanSegments(
     run.check(segments);
     // Transactions aborted below `filter.end` have no records left, so their index entries are dropped.
     for (const segment of segments) {
-      const ended = await run.read([segment], () => segment.transactionIndex.findAsync(filter.end, OFFSET_MAX));
+      const ended = await run.read([segment], segment.transactionIndex.find(filter.end, OFFSET_MAX));
       cleaned.retainAborted(ended.transactions);
     }
     await cleaned.finish((segments.at(-1) ?? first).lastModifiedMs);

@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { failure, maxOffset, minOffset, success, type Offset, type Result } from '@milena/model';
 import { DiskError } from '@milena/platform';
-import { findAborted } from '../disk-reads/read-batches';
+import { findAborted } from '../query-log';
 import { CorruptBatch } from '../disk-reads/read-verified';
 import { reportCorruption, reportIfCorruptIndex } from '../disk-reads/run-read';
 import type { LogState } from '../log-state';
@@ -39,9 +39,7 @@ export async function compactLog(
     const upTo = stableOffsetUpTo(log, minOffset(request.upTo, log.segments.active.baseOffset));
     if (upTo <= from) return outcome(true);
     // The clean segments lose their index entries too, and a repair from another replica may have left aborted records there.
-    const aborted = new AbortedRecords(
-      await run.read(log.segments.all, () => findAborted(log, log.logStartOffset, upTo)),
-    );
+    const aborted = new AbortedRecords(await run.read(log.segments.all, findAborted(log, log.logStartOffset, upTo)));
     const latest = await findLatestOffsets(run, aborted, { from, upTo });
     progress.offsetMapUtilization = latest.map.utilization;
     filter = new BatchFilter({

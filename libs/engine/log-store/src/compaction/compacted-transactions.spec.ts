@@ -8,7 +8,7 @@ import {
   type TransactionOutcome,
 } from '@milena/record-batch';
 import { compact, later, recordsOf } from '../testing/keyed-log';
-import { at, batch, NOW, open, SMALL, valueOf } from '../testing/log-fixture';
+import { abortedIn, at, batch, NOW, open, readNow, SMALL, valueOf } from '../testing/log-fixture';
 import type { PartitionLog } from '../partition-log';
 
 const SEGMENTS = { ...SMALL, segmentBytes: 600 };
@@ -37,10 +37,10 @@ function update(log: PartitionLog, key: string): void {
 function committedTable(log: PartitionLog): ReadonlyMap<string, string> {
   const table = new Map<string, string>();
   const upTo = log.lastStableOffset(log.logEndOffset);
-  const coming = [...log.abortedTransactions(at(0), upTo)].sort((one, other) => one.firstOffset - other.firstOffset);
+  const coming = [...abortedIn(log, at(0), upTo)].sort((one, other) => one.firstOffset - other.firstOffset);
   const aborted = new Set<number>();
   for (let next = at(0); next < upTo;) {
-    const read = valueOf(log.read({ from: next, upTo, maxBytes: 1 << 16, minOneBatch: true }));
+    const read = valueOf(readNow(log, { from: next, upTo, maxBytes: 1 << 16, minOneBatch: true }));
     for (const { header, bytes } of batchesOf(read.records)) {
       while ((coming[0]?.firstOffset ?? Infinity) <= header.lastOffset) aborted.add(coming.shift()?.producerId ?? -1);
       if (header.isControl) {

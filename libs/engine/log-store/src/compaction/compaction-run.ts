@@ -7,6 +7,7 @@ import { readVerified } from '../disk-reads/read-verified';
 import { viewOf } from '../disk-reads/run-read';
 import type { LogState } from '../log-state';
 import type { LogSegment } from '../segments/log-segment';
+import { awaitSteps, type ReadSteps } from '../segments/read-steps';
 import type { CompactionRequest } from './compaction-request';
 
 /** Decompressed bytes that compaction processes between two pauses: about 1 to 2 ms of work. */
@@ -76,11 +77,11 @@ export class CompactionRun {
   }
 
   /** Runs a read of `segments` in the queue of the log directory. A change of the log overrides its outcome. */
-  async read<T>(segments: readonly LogSegment[], read: () => Promise<T>): Promise<T> {
+  async read<T>(segments: readonly LogSegment[], steps: ReadSteps<T>): Promise<T> {
     try {
       return await this.log.reads.run(() => {
         this.check(segments);
-        return read();
+        return awaitSteps(steps);
       });
     } finally {
       this.check(segments);
@@ -99,8 +100,8 @@ export class CompactionRun {
     this.check([segment]);
     const view = viewOf(this.log, segment);
     const limits = { maxBytes: SLICE_BYTES, allocate: (bytes: number) => this.#allocate(bytes) };
-    for (let start = await this.read([segment], () => findBoundary(view, from)); start.position < view.size;) {
-      const chunk = await this.read([segment], () => readVerified(view, start, limits));
+    for (let start = await this.read([segment], findBoundary(view, from)); start.position < view.size;) {
+      const chunk = await this.read([segment], readVerified(view, start, limits));
       for (const { header, bytes } of batchesOf(chunk.bytes)) {
         if (header.nextOffset <= from) continue;
         this.bytesRead += bytes.length;

@@ -3,7 +3,7 @@ import { FilePool, limitOpenFiles, type Compressor, type Disk } from '@milena/pl
 import { createMemoryDisk, memoryCompressor, type MemoryDisk } from '@milena/platform/testing';
 import { BATCH_HEADER_BYTES, batchesOf } from '@milena/record-batch';
 import { compact, recordsOf, TableWriter } from '../testing/keyed-log';
-import { at, batch, DIR, open, SMALL, valueOf, locate } from '../testing/log-fixture';
+import { at, batch, DIR, locate, open, readNow, SMALL, valueOf } from '../testing/log-fixture';
 import type { PartitionLog } from '../partition-log';
 
 const SEGMENTS = { ...SMALL, segmentBytes: 600 };
@@ -46,7 +46,7 @@ describe('a log during compaction', () => {
     const ranges = [];
     for (const key of ['b', 'c']) {
       const complete = { from: at(0), upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true };
-      ranges.push({ bytes: valueOf(log.read(complete)).records, late: valueOf(locate(log, complete, 0)).records });
+      ranges.push({ bytes: valueOf(readNow(log, complete)).records, late: valueOf(locate(log, complete, 0)).records });
       await update(log, 10, key, writer);
       await compact(log);
     }
@@ -62,10 +62,10 @@ describe('a log during compaction', () => {
     await update(log, 20);
     await compact(log);
     const read = { from: at(0), upTo: log.logEndOffset, maxBytes: 1, minOneBatch: true };
-    const [first] = batchesOf(valueOf(log.read(read)).records);
+    const [first] = batchesOf(valueOf(readNow(log, read)).records);
     expect(first?.header).toMatchObject({ baseOffset: 0, recordCount: 0 });
     for (const found of [
-      valueOf(log.read({ ...read, skipsEmpty: true })).records,
+      valueOf(readNow(log, { ...read, skipsEmpty: true })).records,
       materializeBytes(valueOf(locate(log, { ...read, skipsEmpty: true }, 0)).records),
     ]) {
       expect([...batchesOf(found)][0]?.header.recordCount).toBe(1);

@@ -3,6 +3,7 @@ import type { Disk, Logger } from '@milena/platform';
 import { markSegment, unmarkSegment } from '../checkpoints/segment-markers';
 import type { LogState } from '../log-state';
 import { scanHeaders } from '../segments/batch-scan';
+import { readAtStartup } from '../segments/read-steps';
 import type { LogSegment } from '../segments/log-segment';
 import { parseSegmentFileName, segmentFileName } from '../segments/segment-files';
 import { failLogOnError } from '../truncate-log';
@@ -73,7 +74,7 @@ function endOf(disk: Disk, path: string): number {
   const file = disk.open(path, { readOnly: true });
   try {
     let end = 0;
-    for (const { header } of scanHeaders(file, 0, file.size())) end = header.nextOffset;
+    readAtStartup(scanHeaders(file, 0, file.size(), ({ header }) => void (end = header.nextOffset)));
     return end;
   } finally {
     file.close();

@@ -7,7 +7,17 @@ import {
   createVirtualTime,
   type MemoryDisk,
 } from '@milena/platform/testing';
-import { batch, contents, idempotent, NOW, SMALL, TOPIC_ID, valueOf } from '../testing/log-fixture';
+import {
+  batch,
+  contents,
+  idempotent,
+  newestRecord,
+  NOW,
+  offsetForTime,
+  SMALL,
+  TOPIC_ID,
+  valueOf,
+} from '../testing/log-fixture';
 import type { LogDirectory } from './log-directory';
 import { openLogDirectory } from './open-log-directory';
 import type { PartitionLog } from '../partition-log';
@@ -79,11 +89,11 @@ function visible(directory: LogDirectory): unknown {
   const log = directory.get(ORDERS);
   if (log === undefined) return undefined;
   const times = Array.from({ length: 62 }, (_, index) => {
-    const found = valueOf(log.offsetForTimestamp((NOW + index * 5 - 1) as typeof NOW));
+    const found = valueOf(offsetForTime(log, (NOW + index * 5 - 1) as typeof NOW));
     return found?.offset;
   });
   const producers = [...log.producers()].map(({ producerId, batches }) => [producerId, batches.at(-1)?.lastSequence]);
-  return { batches: contents(log), times, newest: valueOf(log.offsetOfMaxTimestamp()), producers };
+  return { batches: contents(log), times, newest: valueOf(newestRecord(log)), producers };
 }
 
 const HOLDS_RECORDS = (path: string): boolean => path.endsWith('.log');

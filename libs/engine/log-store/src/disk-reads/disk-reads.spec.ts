@@ -9,15 +9,18 @@ import {
   at,
   batch,
   corruptFile,
+  fetchForClient,
   fileBytes,
   fill,
   logName,
+  newestRecord,
   NOW,
+  offsetForTime,
   open,
+  readAsync,
+  readNow,
   SMALL,
   valueOf,
-  readAsync,
-  fetchForClient,
 } from '../testing/log-fixture';
 import { DiskReads } from './disk-reads';
 
@@ -73,13 +76,13 @@ describe('an asynchronous read', () => {
     const anyRead = fc.record({ from: anyOffset, upTo: anyOffset, maxBytes: fc.nat(2000), minOneBatch: fc.boolean() });
     await fc.assert(
       fc.asyncProperty(anyRead, fc.nat(55), async (read, laterMs) => {
-        expect(await readAsync(log, read)).toEqual(log.read(read));
+        expect(await readAsync(log, read)).toEqual(readNow(log, read));
         const time = timestampMs(NOW + laterMs);
-        expect(await log.offsetForTimestampAsync(time, read.from)).toEqual(log.offsetForTimestamp(time, read.from));
+        expect(await log.offsetForTimestampAsync(time, read.from)).toEqual(offsetForTime(log, time, read.from));
       }),
       { seed: 39, numRuns: 300 },
     );
-    expect(await log.offsetOfMaxTimestampAsync()).toEqual(log.offsetOfMaxTimestamp());
+    expect(await log.offsetOfMaxTimestampAsync()).toEqual(newestRecord(log));
   });
 
   it('reads each batch once for a sequential reader, even if it exceeds the limit', async () => {
@@ -127,13 +130,13 @@ describe('an asynchronous read', () => {
       log.onCorruption = () => outcomes.add(NaN);
       fill(log, 30);
       const read = rest(log, 10);
-      const before = log.read(read);
+      const before = readNow(log, read);
       const reading = readAsync(log, read);
       await microtasks(delay);
       change(log);
       fill(log, 30, { records: 3, epoch: 1 });
       const result = JSON.stringify(await reading);
-      outcomes.add([before, log.read(read)].findIndex((each) => JSON.stringify(each) === result));
+      outcomes.add([before, readNow(log, read)].findIndex((each) => JSON.stringify(each) === result));
     }
     expect(outcomes).toEqual(new Set([0, 1]));
   });
@@ -199,7 +202,7 @@ describe('records that wait for a slow client', () => {
 
   it('lose their memory to later reads, and are read again', async () => {
     const { log, first } = await displaced();
-    expect((await loadBytes(first)).equals(valueOf(log.read(rest(log))).records)).toBe(true);
+    expect((await loadBytes(first)).equals(valueOf(readNow(log, rest(log))).records)).toBe(true);
   });
 
   it('keep their memory while it is lent to a socket', async () => {
@@ -207,7 +210,7 @@ describe('records that wait for a slow client', () => {
     const fetchFrom = async (from: number) => valueOf(await fetchForClient(log, rest(log, from), false)).records;
     const lent = ((await fetchFrom(0)) as LazyBytes).lend();
     for (let client = 0; client < 40; client += 1) await fetchFrom(1);
-    expect(lent.bytes.equals(valueOf(log.read(rest(log))).records)).toBe(true);
+    expect(lent.bytes.equals(valueOf(readNow(log, rest(log))).records)).toBe(true);
     lent.release();
     expect(((await fetchFrom(0)) as LazyBytes).lend().bytes.buffer).toBe(lent.bytes.buffer);
   });

@@ -5,6 +5,7 @@ import type { LogState } from '../log-state';
 import type { HeldBuffer } from './read-buffers';
 import { CorruptBatch, readVerified, type SegmentView } from './read-verified';
 import type { BatchBoundary } from '../segments/batch-boundary';
+import { awaitSteps } from '../segments/read-steps';
 import { reportCorruption } from './run-read';
 
 /** Bytes that `load` reads at a time. */
@@ -58,8 +59,8 @@ export class LazyRecords implements LazyBytes {
     }
     this.#checkCurrent();
     const wasInTail = this.#recentUntilMs > -Infinity;
-    const count = wasInTail ? this.view.segment.file.pread(target, this.#start.position + position) : 0;
-    if (count < target.length) throw this.#stale();
+    const count = wasInTail ? this.view.segment.file.peek(target, this.#start.position + position) : 0;
+    if (count !== target.length) throw this.#stale();
   }
 
   get isInMemory(): boolean {
@@ -80,7 +81,9 @@ export class LazyRecords implements LazyBytes {
       // Only complete batches can be verified, so the read begins at the last known boundary.
       for (let start = this.#loadedStart.position <= wanted ? this.#loadedStart : this.#start; ;) {
         this.#checkCurrent();
-        const reading = readVerified(this.view, start, { maxBytes: LOADED_BYTES, allocate: taken.allocate });
+        const reading = awaitSteps(
+          readVerified(this.view, start, { maxBytes: LOADED_BYTES, allocate: taken.allocate }),
+        );
         const { bytes, end } = await reading.catch((error: unknown) => this.#failed(error));
         this.#checkCurrent();
         if (end.position > wanted) {

@@ -1,6 +1,6 @@
 import { sleep } from '@milena/platform';
 import type { LogState } from '../log-state';
-import { runReadSteps, type ReadSteps } from '../segments/read-steps';
+import { peek, readAtStartup, runSteps, unlessStale, type FileRead, type ReadSteps } from '../segments/read-steps';
 
 /** Maximum time in milliseconds for which steps that find their bytes in memory block the event loop. */
 const SLICE_MS = 2;
@@ -48,7 +48,7 @@ export class PreparedChange<Target extends number, Plan> {
   take(log: LogState, target: Target): Plan {
     const outcome = this.#current(log, target)?.outcome;
     this.#latest = undefined;
-    if (outcome === undefined) return runReadSteps(this.change.plan(log, target));
+    if (outcome === undefined) return readAtStartup(this.change.plan(log, target));
     if ('error' in outcome) throw outcome.error;
     return outcome.plan;
   }
@@ -62,34 +62,32 @@ export class PreparedChange<Target extends number, Plan> {
 
   /** Sets the outcome, unless the log changes first. Does so synchronously if the plan needs neither the disk nor a pause. */
   async #run(log: LogState, target: Target, preparation: Preparation<Plan>): Promise<void> {
-    const { queue, reads } = log;
-    const { clock, timers } = log.options;
-    const steps = this.change.plan(log, target);
     const isStale = (): boolean => this.#current(log, target) !== preparation;
-    let sliceEndMs = clock.monotonicMs() + SLICE_MS;
+    const planned = runSteps(unlessStale(isStale, this.#plan(log, target, preparation)), inSlices(log));
+    if (planned instanceof Promise) await planned;
+    if (preparation.outcome === undefined && this.#latest === preparation) this.#latest = undefined;
+  }
+
+  *#plan(log: LogState, target: Target, preparation: Preparation<Plan>): ReadSteps<void> {
     try {
-      let next = steps.next();
-      while (next.done !== true) {
-        const { value: read } = next;
-        const step = () => ({ result: isStale() ? undefined : read() });
-        let ran = queue.ifCached(step);
-        if (ran === undefined) {
-          // After a leader change, all partitions of a log directory may be here at once. They share its threads.
-          ran = await reads.run(async () => queue.withoutBlocking(step));
-          sliceEndMs = clock.monotonicMs() + SLICE_MS;
-        } else if (timers !== undefined && clock.monotonicMs() >= sliceEndMs) {
-          await sleep(timers, 0);
-          sliceEndMs = clock.monotonicMs() + SLICE_MS;
-        }
-        if (isStale()) {
-          if (this.#latest === preparation) this.#latest = undefined;
-          return;
-        }
-        next = steps.next(ran.result);
-      }
-      preparation.outcome = { plan: next.value };
+      preparation.outcome = { plan: yield* this.change.plan(log, target) };
     } catch (error) {
       preparation.outcome = { error };
     }
   }
+}
+
+/** Answers the reads of a long plan. After a leader change, all partitions of a log directory may share its threads. */
+function inSlices({ reads, options: { clock, timers } }: LogState): (read: FileRead) => number | Promise<number> {
+  let sliceEndMs = clock.monotonicMs() + SLICE_MS;
+  async function later(read: FileRead, pause: Promise<void> | undefined): Promise<number> {
+    await pause;
+    const count = peek(read) ?? (await reads.run(() => read.file.read(read.target, read.position)));
+    sliceEndMs = clock.monotonicMs() + SLICE_MS;
+    return count;
+  }
+  return (read) => {
+    if (timers !== undefined && clock.monotonicMs() >= sliceEndMs) return later(read, sleep(timers, 0));
+    return peek(read) ?? later(read, undefined);
+  };
 }

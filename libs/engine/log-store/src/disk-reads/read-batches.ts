@@ -2,13 +2,14 @@ import { failure, success, type Offset, type Result } from '@milena/model';
 import { batchesOf, readBatchExtent, readBatchHeader } from '@milena/record-batch';
 import type { LogState } from '../log-state';
 import type { FetchedRecords, LogFetch, LogRead, LogReadResult } from '../partition-log-types';
-import { rangeError } from '../query-log';
+import { findAborted, findBatches } from '../query-log';
 import { LazyRecords } from './lazy-records';
 import { CorruptTransactionIndex, type AbortedTransaction } from '../segments/transaction-index';
 import { findBoundary } from './find-boundary';
 import { readVerified, type SegmentView } from './read-verified';
 import type { BatchBoundary } from '../segments/batch-boundary';
-import { firstInSegments, runRead } from './run-read';
+import type { ReadSteps } from '../segments/read-steps';
+import { runRead, viewOf } from './run-read';
 
 const EMPTY = Buffer.alloc(0);
 /** Read in addition to the wanted bytes if batches before them must be skipped: twice the default of `index.interval.bytes`. */
@@ -21,12 +22,12 @@ interface FoundBatches extends LogReadResult {
   readonly start: BatchBoundary;
 }
 
-async function readInSegment(view: SegmentView, read: LogRead): Promise<FoundBatches | undefined> {
+function* readInSegment(view: SegmentView, read: LogRead): ReadSteps<FoundBatches | undefined> {
   const { from, upTo, skipsEmpty = false, minOneBatch, allocate = Buffer.allocUnsafe } = read;
-  let start = await findBoundary(view, from);
+  let start = yield* findBoundary(view, from);
   for (let leadBytes = start.offset < from ? LEAD_BYTES : 0; start.position < view.size; leadBytes = LEAD_BYTES) {
     const maxBytes = Math.max(0, read.maxBytes) + leadBytes;
-    const { bytes, end: verifiedEnd } = await readVerified(view, start, { maxBytes, allocate });
+    const { bytes, end: verifiedEnd } = yield* readVerified(view, start, { maxBytes, allocate });
     const readPosition = start.position;
     let end = start;
     let isFull = false;
@@ -55,28 +56,22 @@ async function readInSegment(view: SegmentView, read: LogRead): Promise<FoundBat
   return undefined;
 }
 
-async function findBatches(log: LogState, read: LogRead): Promise<Result<FoundBatches | undefined>> {
-  const error = rangeError(log, read.from);
-  if (error !== undefined) return error;
-  if (read.from >= read.upTo || read.from === log.logEndOffset) return success(undefined);
-  const found = await firstInSegments(log, read.from, (view) => readInSegment(view, read));
-  const hasOnlyEmpty = read.skipsEmpty === true && found.ok && found.value === undefined;
-  return hasOnlyEmpty ? findBatches(log, { ...read, skipsEmpty: false }) : found;
-}
-
 /** Reads and verifies batches off the event loop. With `readNowMax`, they stay in the log directory's bounded buffers. */
 export function fetchAsync(log: LogState, read: LogFetch): Promise<Result<FetchedRecords>> {
   const { buffers } = log.reads;
-  return runRead<FetchedRecords>(log, async () => {
+  return runRead<FetchedRecords>(log, function* () {
     // Taken first, because a rebuild may end during the read.
     const staleFrom = log.staleState.offset;
     const taken = read.readNowMax === undefined ? undefined : buffers.forOneRead();
-    const found = await findBatches(log, taken === undefined ? read : { ...read, allocate: taken.allocate });
+    const limits = taken === undefined ? read : { ...read, allocate: taken.allocate };
+    const found = yield* findBatches(log, limits, (segment, wanted) => readInSegment(viewOf(log, segment), wanted));
     if (!found.ok) return found;
     if (found.value === undefined) return success({ records: EMPTY, nextOffset: read.from });
     const { view, start, records, nextOffset: upTo } = found.value;
     // In the same attempt as the records, because compaction drops aborted records together with their index entries.
-    const aborted = read.listsAborted === true && { abortedTransactions: await abortedIn(log, read.from, found.value) };
+    const aborted = read.listsAborted === true && {
+      abortedTransactions: yield* abortedIn(log, read.from, found.value),
+    };
     if (aborted !== false && staleFrom !== undefined && dependsOnState(staleFrom, records, aborted.abortedTransactions))
       return failure(
         'KAFKA_STORAGE_ERROR',
@@ -108,28 +103,16 @@ function dependsOnState(from: Offset, records: Buffer, aborted: readonly Aborted
 }
 
 /** Like `findAborted`, but a corrupt transaction index does not hold back records that are in no transaction. */
-async function abortedIn(
+function* abortedIn(
   log: LogState,
   from: Offset,
   { records, nextOffset }: LogReadResult,
-): Promise<readonly AbortedTransaction[]> {
+): ReadSteps<readonly AbortedTransaction[]> {
   try {
-    return await findAborted(log, from, nextOffset);
+    return yield* findAborted(log, from, nextOffset);
   } catch (error) {
     if (!(error instanceof CorruptTransactionIndex)) throw error;
     for (const { header } of batchesOf(records)) if (header.isTransactional) throw error;
     return [];
   }
-}
-
-/** Lists the aborted transactions with records in [from, upTo) off the event loop. Rejects with DiskError or MalformedInput. */
-export async function findAborted(log: LogState, from: Offset, upTo: Offset): Promise<readonly AbortedTransaction[]> {
-  let found: readonly AbortedTransaction[] = [];
-  if (from >= upTo) return found;
-  for (const { transactionIndex } of log.segments.from(from)) {
-    const { transactions, isComplete } = await transactionIndex.findAsync(from, upTo);
-    found = found.concat(transactions);
-    if (isComplete) break;
-  }
-  return found;
 }

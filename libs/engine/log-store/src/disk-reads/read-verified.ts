@@ -1,16 +1,19 @@
 import { addOffset, NO_EPOCH, type LruCache, type Offset } from '@milena/model';
 import {
   BATCH_HEADER_BYTES,
+  batchesOf,
   ReusedBatchExtent,
   stampBatch,
   tryReadBatchHeader,
   verifyCrc,
   verifyCrcsAtOnce,
   type BatchExtent,
-  type BatchHeader,
+  type BatchView,
 } from '@milena/record-batch';
 import type { BatchBoundary } from '../segments/batch-boundary';
+import { readHeaderAt } from '../segments/batch-scan';
 import type { LogSegment } from '../segments/log-segment';
+import type { ReadSteps } from '../segments/read-steps';
 
 /** A segment with the size and end offset that it had when a read began. */
 export interface SegmentView {
@@ -50,34 +53,59 @@ export interface VerifiedBatches {
   readonly end: BatchBoundary;
 }
 
-/** Reads the batch header at `position`; undefined if it is malformed. */
-export async function readHeaderAt({ segment }: SegmentView, position: number): Promise<BatchHeader | undefined> {
-  const bytes = Buffer.allocUnsafe(BATCH_HEADER_BYTES);
-  return tryReadBatchHeader(bytes.subarray(0, await segment.file.read(bytes, position)));
+/** How much `readVerified` reads, and from where. */
+export interface VerifiedRead {
+  readonly maxBytes: number;
+  /** May be called twice. */
+  readonly allocate: (bytes: number) => Buffer;
+  /** Whether bytes in memory may stand in for the file. Otherwise every read takes a thread, and lets other work run. */
+  readonly mayPeek?: boolean;
+}
+
+const SCAN = { maxBytes: 64 * 1024, allocate: (bytes: number) => Buffer.allocUnsafe(bytes) };
+/** A longer scan must not hold the event loop. */
+const PEEKED_SCAN_BYTES = 1024 * 1024;
+
+/** Returns the first result of `look` for the verified batches from `boundary` on. Throws like `readVerified`. */
+export function* firstInBatches<T>(
+  view: SegmentView,
+  boundary: BatchBoundary,
+  look: (batch: BatchView) => T | undefined,
+): ReadSteps<T | undefined> {
+  for (let start = boundary; start.position < view.size;) {
+    const mayPeek = start.position - boundary.position < PEEKED_SCAN_BYTES;
+    const { bytes, end } = yield* readVerified(view, start, { ...SCAN, mayPeek });
+    for (const batch of batchesOf(bytes)) {
+      const found = look(batch);
+      if (found !== undefined) return found;
+    }
+    start = end;
+  }
+  return undefined;
 }
 
 /**
- * Reads the batches within `maxBytes` from `start`, but at least one, off the event loop. Returns those before the
- * first corrupt batch. Rejects with CorruptBatch if there are none, or with DiskError. `allocate` may be called twice.
+ * Reads the batches within `maxBytes` from `start`, but at least one. Returns those before the first corrupt batch.
+ * Throws CorruptBatch if there are none, or DiskError.
  * A corrupt leader epoch is corrected in the result, because the CRC shows that the records are intact.
  */
-export async function readVerified(
+export function* readVerified(
   view: SegmentView,
   start: BatchBoundary,
-  { maxBytes, allocate }: { readonly maxBytes: number; readonly allocate: (bytes: number) => Buffer },
-): Promise<VerifiedBatches> {
+  { maxBytes, allocate, mayPeek = false }: VerifiedRead,
+): ReadSteps<VerifiedBatches> {
   const { segment, size } = view;
   const { position, offset } = start;
   const corrupt = (reason: string) =>
     new CorruptBatch({ segmentBaseOffset: segment.baseOffset, position, offset, reason });
   // The header after the last batch is read too, because it confirms the fields that the CRC does not cover.
-  const read = async (count: number): Promise<Buffer> => {
+  function* read(count: number): ReadSteps<Buffer> {
     const wanted = Math.min(count + BATCH_HEADER_BYTES, size - position);
     const target = allocate(wanted).subarray(0, wanted);
-    return target.subarray(0, await segment.file.read(target, position));
-  };
+    return target.subarray(0, yield { file: segment.file, position, target, skipsCopy: !mayPeek });
+  }
   const readBytes = Math.max(maxBytes, Math.min(start.batchBytes ?? 0, UNCONFIRMED_BATCH_BYTES_MAX));
-  let bytes = await read(readBytes);
+  let bytes = yield* read(readBytes);
   const first = tryReadBatchHeader(bytes);
   if (first === undefined) throw corrupt('invalid batch header');
   const firstEnd = position + first.sizeInBytes;
@@ -85,8 +113,9 @@ export async function readVerified(
   if (first.sizeInBytes > readBytes) {
     // A corrupt length must not cause a huge allocation.
     const isDoubtful = first.sizeInBytes > UNCONFIRMED_BATCH_BYTES_MAX && firstEnd < size;
-    if (isDoubtful && (await readHeaderAt(view, firstEnd)) === undefined) throw corrupt('invalid batch length');
-    bytes = await read(first.sizeInBytes);
+    if (isDoubtful && (yield* readHeaderAt(segment.file, firstEnd)) === undefined)
+      throw corrupt('invalid batch length');
+    bytes = yield* read(first.sizeInBytes);
   }
   const intact = intactPrefix(view, start, bytes, Math.max(maxBytes, first.sizeInBytes));
   if (intact.bytes.length === 0) throw corrupt(intact.defect ?? 'file ends inside the batch');

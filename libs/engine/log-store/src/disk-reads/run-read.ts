@@ -1,9 +1,10 @@
 import { MalformedInput } from '@milena/bytes';
-import { failure, success, type Offset, type Result } from '@milena/model';
+import { failure, type Offset, type Result } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import type { LogState } from '../log-state';
 import type { LogSegment } from '../segments/log-segment';
 import { FILE_DELETED } from '../segments/placeholder';
+import { awaitSteps, unlessStale, type ReadSteps } from '../segments/read-steps';
 import { parseSegmentFileName } from '../segments/segment-files';
 import { CorruptTransactionIndex } from '../segments/transaction-index';
 import { CorruptBatch, type LogCorruption, type SegmentView } from './read-verified';
@@ -15,7 +16,7 @@ const ATTEMPTS_MAX = 4;
 export function viewOf(log: LogState, segment: LogSegment): SegmentView {
   const { segments, logEndOffset, epochs } = log;
   const { generation } = segment;
-  const endOffset = segments.endOf(segments.all.indexOf(segment), logEndOffset);
+  const endOffset = segments.after(segment)?.baseOffset ?? logEndOffset;
   return {
     segment,
     size: segment.size,
@@ -29,36 +30,53 @@ export function viewOf(log: LogState, segment: LogSegment): SegmentView {
   };
 }
 
-/**
- * Runs an asynchronous read in the queue of the log directory. If the log was truncated, or segments were deleted or
- * replaced meanwhile, the outcome is discarded and the read starts over. Errors: CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR.
- */
-export function runRead<T>(log: LogState, read: () => Promise<Result<T>>): Promise<Result<T>> {
+/** Returns the result of `steps`, or undefined if the log is truncated, or segments are deleted or replaced, meanwhile. */
+function unlessChanged<T>(log: LogState, steps: ReadSteps<T>): ReadSteps<T | undefined> {
   const version = (): number => log.truncations + log.segments.removals;
-  return log.reads.run(async () => {
-    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
-      const before = version();
-      try {
-        const result = await read();
-        if (version() === before) return result;
-      } catch (error) {
-        if (!(error instanceof DiskError || error instanceof CorruptBatch || error instanceof MalformedInput))
-          throw error;
-        if (version() !== before) continue;
-        reportIfCorruptIndex(log, error);
-        if (error instanceof DiskError) {
-          reportIfDeleted(log, error);
-          return failure('KAFKA_STORAGE_ERROR', error.message);
-        }
-        // If a batch is malformed despite its valid CRC, it was written like this and no replica has a better copy.
-        if (error instanceof MalformedInput) return failure('CORRUPT_MESSAGE', error.message);
-        reportCorruption(log, error.corruption);
-        const { offset, reason } = error.corruption;
-        return failure('CORRUPT_MESSAGE', `the log in ${log.options.dir} is corrupt at offset ${offset}: ${reason}`);
-      }
+  const before = version();
+  return unlessStale(() => version() !== before, steps);
+}
+
+/** Starts a read over for as long as the log changes under it. */
+export function* readStable<T extends object>(log: LogState, read: () => ReadSteps<T>): ReadSteps<T> {
+  for (;;) {
+    const result = yield* unlessChanged(log, read());
+    if (result !== undefined) return result;
+  }
+}
+
+/**
+ * Runs a read when it is its turn in the log directory, and starts it over if the log changes under it. Errors:
+ * CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR.
+ */
+export function runRead<T>(log: LogState, read: () => ReadSteps<Result<T>>): Promise<Result<T>> {
+  return log.reads.run(() => awaitSteps(attempt(log, read)));
+}
+
+function* attempt<T>(log: LogState, read: () => ReadSteps<Result<T>>): ReadSteps<Result<T>> {
+  try {
+    for (let attempts = 0; attempts < ATTEMPTS_MAX; attempts += 1) {
+      const result = yield* unlessChanged(log, read());
+      if (result !== undefined) return result;
     }
     return failure('KAFKA_STORAGE_ERROR', `the log in ${log.options.dir} changed during every attempt to read it`);
-  });
+  } catch (error) {
+    return failureOf(log, error);
+  }
+}
+
+function failureOf(log: LogState, error: unknown): Result<never> {
+  if (error instanceof DiskError) {
+    reportIfDeleted(log, error);
+    return failure('KAFKA_STORAGE_ERROR', error.message);
+  }
+  reportIfCorruptIndex(log, error);
+  // If a batch is malformed despite its valid CRC, it was written like this and no replica has a better copy.
+  if (error instanceof MalformedInput) return failure('CORRUPT_MESSAGE', error.message);
+  if (!(error instanceof CorruptBatch)) throw error;
+  reportCorruption(log, error.corruption);
+  const { offset, reason } = error.corruption;
+  return failure('CORRUPT_MESSAGE', `the log in ${log.options.dir} is corrupt at offset ${offset}: ${reason}`);
 }
 
 function reportIfDeleted(log: LogState, { code, path }: DiskError): void {
@@ -84,14 +102,14 @@ export function reportIfCorruptIndex(log: LogState, error: unknown): void {
 }
 
 /** Returns the first result of `look` that is not undefined, for the segments from offset `from` on. */
-export async function firstInSegments<T>(
-  log: LogState,
+export function* firstInSegments<T>(
+  { segments }: LogState,
   from: Offset,
-  look: (view: SegmentView) => Promise<T | undefined>,
-): Promise<Result<T | undefined>> {
-  for (const segment of log.segments.from(from)) {
-    const found = await look(viewOf(log, segment));
-    if (found !== undefined) return success(found);
+  look: (segment: LogSegment) => ReadSteps<T | undefined>,
+): ReadSteps<T | undefined> {
+  for (let segment = segments.floor(from); segment !== undefined; segment = segments.after(segment)) {
+    const found = yield* look(segment);
+    if (found !== undefined) return found;
   }
-  return success(undefined);
+  return undefined;
 }

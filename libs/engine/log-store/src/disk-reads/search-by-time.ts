@@ -4,61 +4,53 @@ import { findInBatch, newestInBatch, type FoundRecord } from '../find-by-timesta
 import type { LogState } from '../log-state';
 import type { TimestampedOffset } from '../partition-log-types';
 import { located, locatedNewest, segmentWithMaxTimestamp } from '../query-log';
-import { batchesAfter } from './batches-after';
+import type { ReadSteps } from '../segments/read-steps';
 import { findBoundary } from './find-boundary';
-import type { SegmentView } from './read-verified';
-import { firstInSegments, runRead, viewOf } from './run-read';
+import { firstInBatches, type SegmentView } from './read-verified';
+import { firstInSegments, viewOf } from './run-read';
 
-/** Iterates over the verified batches of a segment, from the one that contains offset `from`. */
-async function* batchesFrom(view: SegmentView, from: Offset): AsyncGenerator<BatchView> {
-  for await (const batch of batchesAfter(view, await findBoundary(view, from))) {
-    if (batch.header.lastOffset >= from) yield batch;
-  }
+type Found = Result<TimestampedOffset | undefined>;
+
+/** Like `firstInBatches`, from the batch that contains offset `from`. */
+function* firstFrom<T>(
+  view: SegmentView,
+  from: Offset,
+  look: (batch: BatchView) => T | undefined,
+): ReadSteps<T | undefined> {
+  const start = yield* findBoundary(view, from);
+  return yield* firstInBatches(view, start, (batch) => (batch.header.lastOffset < from ? undefined : look(batch)));
 }
 
-/** Returns an offset below which all records of the segment are older than `timestamp`. */
-async function olderUntil(view: SegmentView, timestamp: TimestampMs): Promise<Offset> {
-  const { timeIndex, baseOffset } = view.segment;
-  const entry = await timeIndex.lookupAsync(timestamp);
-  if (entry === undefined) return baseOffset;
-  // Indexes have no checksums, so the entry counts only if it matches its batch.
-  for await (const { header } of batchesFrom(view, entry.offset)) {
-    return header.maxTimestamp === entry.timestamp && entry.timestamp < timestamp ? entry.offset : baseOffset;
-  }
-  return baseOffset;
-}
-
-async function search(view: SegmentView, timestamp: TimestampMs, start: Offset): Promise<FoundRecord | undefined> {
+function* search(view: SegmentView, timestamp: TimestampMs, start: Offset): ReadSteps<FoundRecord | undefined> {
   const { segment } = view;
   if ((segment.isPlaceholder ? segment.largestTimestamp : segment.maxTimestamp) < timestamp) return undefined;
-  for await (const { header, bytes } of batchesFrom(view, maxOffset(start, await olderUntil(view, timestamp)))) {
-    const found = findInBatch(header, () => bytes, { timestamp, start });
-    if (found !== undefined) return found;
+  const look = ({ header, bytes }: BatchView): FoundRecord | undefined =>
+    findInBatch(header, () => bytes, { timestamp, start });
+  const entry = yield* segment.timeIndex.lookup(timestamp);
+  if (entry.offset > maxOffset(start, segment.baseOffset)) {
+    // Indexes have no checksums, so the entry counts only if it matches its batch.
+    let isMatched: boolean | undefined;
+    const found = yield* firstFrom(view, entry.offset, (batch) =>
+      (isMatched ??= batch.header.maxTimestamp === entry.timestamp) ? look(batch) : 'mismatch',
+    );
+    if (isMatched === true && found !== 'mismatch') return found;
   }
-  return undefined;
+  return yield* firstFrom(view, start, look);
 }
 
-/** Finds the first local record from `from` on that has at least `timestamp`, off the event loop. */
-export function offsetForTimestampAsync(
-  log: LogState,
-  timestamp: TimestampMs,
-  from: Offset,
-): Promise<Result<TimestampedOffset | undefined>> {
-  return runRead(log, async () => {
-    const start = maxOffset(from, log.logStartOffset);
-    const found = await firstInSegments(log, start, (view) => search(view, timestamp, start));
-    return found.ok ? success(found.value && located(log, found.value)) : found;
-  });
+/** Finds the first local record from `from` on that has at least `timestamp`. */
+export function* findByTimestamp(log: LogState, timestamp: TimestampMs, from: Offset): ReadSteps<Found> {
+  const start = maxOffset(from, log.logStartOffset);
+  const found = yield* firstInSegments(log, start, (segment) => search(viewOf(log, segment), timestamp, start));
+  return success(found && located(log, found));
 }
 
-/** Finds the local record with the largest timestamp, off the event loop. */
-export function offsetOfMaxTimestampAsync(log: LogState): Promise<Result<TimestampedOffset | undefined>> {
-  return runRead(log, async () => {
-    const segment = segmentWithMaxTimestamp(log);
-    if (segment === undefined || segment.maxTimestamp < 0) return success(undefined);
-    for await (const { header, bytes } of batchesFrom(viewOf(log, segment), segment.offsetOfMaxTimestamp)) {
-      return success(locatedNewest(log, newestInBatch(header, bytes)));
-    }
-    return success(undefined);
-  });
+/** Finds the local record with the largest timestamp. */
+export function* findMaxTimestamp(log: LogState): ReadSteps<Found> {
+  const segment = segmentWithMaxTimestamp(log);
+  if (segment === undefined || segment.maxTimestamp < 0) return success(undefined);
+  const found = yield* firstFrom(viewOf(log, segment), segment.offsetOfMaxTimestamp, ({ header, bytes }) =>
+    newestInBatch(header, bytes),
+  );
+  return success(found && locatedNewest(log, found));
 }

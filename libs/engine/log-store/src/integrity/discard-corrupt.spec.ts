@@ -1,7 +1,7 @@
 import { producerId } from '@milena/model';
 import { createMemoryDisk } from '@milena/platform/testing';
 import { batchesOf, encodeTransactionMarker, readTransactionMarker } from '@milena/record-batch';
-import { at, batch, contents, DIR, fill, logName, NOW, open, SMALL, valueOf } from '../testing/log-fixture';
+import { at, batch, contents, DIR, fill, logName, NOW, open, readNow, SMALL, valueOf } from '../testing/log-fixture';
 import type { CopySource } from './fetch-copy';
 
 const BATCH_BYTES = batch(2).length;
@@ -106,7 +106,9 @@ describe('discarding corrupt records', () => {
     }
     replica.flip(BATCH_BYTES + byte);
     expect(await replica.discard()).toEqual(['2..3']);
-    const { records } = valueOf(replica.log.read({ from: at(0), upTo: at(6), maxBytes: 10_000, minOneBatch: true }));
+    const { records } = valueOf(
+      readNow(replica.log, { from: at(0), upTo: at(6), maxBytes: 10_000, minOneBatch: true }),
+    );
     const markers = [...batchesOf(records)].filter(({ header }) => header.isControl && header.producerId === 1);
     expect(markers.map(({ bytes }) => readTransactionMarker(bytes)?.outcome)).toEqual(expected);
   });

@@ -1,6 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { maxOffset, minOffset, type Offset } from '@milena/model';
-import { findAborted } from '../disk-reads/read-batches';
+import { findAborted } from '../query-log';
+import { awaitSteps } from '../segments/read-steps';
 import type { LogState } from '../log-state';
 import { segmentFileName } from '../segments/segment-files';
 import { CorruptTransactionIndex } from '../segments/transaction-index';
@@ -50,7 +51,7 @@ export async function discardCorrupt(
   let lostCommits: LostCommits | undefined;
   const findOutcomes = async ({ from }: OffsetRange, lost: OffsetRange): Promise<Outcomes> => {
     try {
-      const aborted = await findAborted(reader.log, lost.from, lost.upTo);
+      const aborted = await awaitSteps(findAborted(reader.log, lost.from, lost.upTo));
       if (!request.validateOnly) lostCommits ??= await findLostCommits(reader, request.pause);
       return { aborted, mayHaveCommitted: lostCommits?.get(from) ?? [] };
     } catch (error) {

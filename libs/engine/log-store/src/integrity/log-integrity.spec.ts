@@ -12,9 +12,10 @@ import {
   fill,
   logName,
   open,
+  readAsync,
+  readNow,
   SMALL,
   valueOf,
-  readAsync,
 } from '../testing/log-fixture';
 import type { CopySource } from './fetch-copy';
 import { CHUNK_BYTES } from './segment-reader';
@@ -103,7 +104,7 @@ describe('LogIntegrity', () => {
     const readFrom = (from: number) => ({ from: at(from), upTo: at(60), maxBytes: 1, minOneBatch: true });
     expect(await readAsync(victim.log, readFrom(index * 2 + 1))).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });
     for (let from = 30; from >= index * 2 + 2; from -= 1)
-      expect(await readAsync(victim.log, readFrom(from))).toEqual(intact.log.read(readFrom(from)));
+      expect(await readAsync(victim.log, readFrom(from))).toEqual(readNow(intact.log, readFrom(from)));
   });
 
   it('checks a part of a segment from any offset, and continues past a corrupt range', async () => {

@@ -3,6 +3,7 @@ import { failure, maxOffset, success, type Offset, type Result } from '@milena/m
 import { DiskError } from '@milena/platform';
 import { localLogStartOffset } from '../log-start';
 import type { LogState } from '../log-state';
+import { awaitSteps } from '../segments/read-steps';
 import { rollLog } from '../roll-log';
 import type { LogSegment } from '../segments/log-segment';
 import { checkPart, deletedPart, type CheckedPart } from './check-part';
@@ -69,7 +70,7 @@ export class LogIntegrity {
         } else if (last === undefined) ranges.push(part);
         else ranges.push({ ...last, upTo: part.upTo, bytes: part.position + part.bytes - last.position });
       }
-      const matchesChecksum = await segment.transactionIndex.isIntact().finally(() => reader.check());
+      const matchesChecksum = await awaitSteps(segment.transactionIndex.isIntact()).finally(() => reader.check());
       segment.corruptRanges = ranges;
       const hasIntactIndexes = ranges.length > 0 || indexes?.isIntact !== false;
       const hasIntactTransactionIndex = ranges.length > 0 || (matchesChecksum && transactions?.isIntact !== false);

@@ -1,6 +1,7 @@
 import { NO_PRODUCER_ID, type Offset, type ProducerId } from '@milena/model';
 import { BATCH_HEADER_BYTES, readTransactionMarker, tryReadBatchHeader } from '@milena/record-batch';
-import { findAborted } from '../disk-reads/read-batches';
+import { findAborted } from '../query-log';
+import { awaitSteps } from '../segments/read-steps';
 import type { CorruptRange } from './corrupt-range';
 import { SegmentReader, type Pause } from './segment-reader';
 import { walkSegment } from './walk-segment';
@@ -14,7 +15,7 @@ export type LostCommits = ReadonlyMap<Offset, readonly ProducerId[]>;
  * is known. Rejects with ScanInterrupted or DiskError.
  */
 export async function findLostCommits({ log, segment }: SegmentReader, pause: Pause): Promise<LostCommits> {
-  const { from: start, open } = openAtSnapshot({ log, segment });
+  const { from: start, open } = await openAtSnapshot({ log, segment });
   /** For each producer, the ranges that its open transaction spans. */
   const spanned = new Map<ProducerId, Offset[]>();
   const found = new Map<Offset, ProducerId[]>();
@@ -32,7 +33,7 @@ export async function findLostCommits({ log, segment }: SegmentReader, pause: Pa
       if (!('header' in part)) {
         mayBeSkipped ||= !(await hasIntactLength(reader, part));
         for (const id of each === segment ? open : []) spanned.set(id, [...(spanned.get(id) ?? []), part.from]);
-        for (const { producerId, lastOffset } of await findAborted(log, part.from, part.upTo))
+        for (const { producerId, lastOffset } of await awaitSteps(findAborted(log, part.from, part.upTo)))
           if (lastOffset < part.upTo) end(producerId as ProducerId, { isCommitted: false });
         continue;
       }
@@ -50,7 +51,7 @@ export async function findLostCommits({ log, segment }: SegmentReader, pause: Pa
 /** Whether a transaction with intact records may be open at offset `at` of a segment. Reads no transaction index. */
 export async function hasOpenTransaction(reader: SegmentReader, at: Offset, pause: Pause): Promise<boolean> {
   const { log } = reader;
-  const { from, open } = openAtSnapshot(reader);
+  const { from, open } = await openAtSnapshot(reader);
   for (const segment of log.segments.from(from).filter(({ baseOffset }) => baseOffset < at)) {
     for await (const part of walkSegment(new SegmentReader(log, segment, pause))) {
       if (!('header' in part)) continue;
@@ -64,8 +65,13 @@ export async function hasOpenTransaction(reader: SegmentReader, at: Offset, paus
 }
 
 /** Returns the offset of the last producer snapshot before a segment, and the producers with an open transaction there. */
-function openAtSnapshot({ log, segment }: Pick<SegmentReader, 'log' | 'segment'>) {
-  const { offset, entries } = log.snapshots.loadNewest(log.segments.first.baseOffset, segment.baseOffset);
+async function openAtSnapshot({
+  log,
+  segment,
+}: Pick<SegmentReader, 'log' | 'segment'>): Promise<{ readonly from: Offset; readonly open: Set<ProducerId> }> {
+  const { offset, entries } = await awaitSteps(
+    log.snapshots.loadNewest(log.segments.first.baseOffset, segment.baseOffset),
+  );
   const open = entries.filter((each) => each.currentTxnFirstOffset >= 0).map((each) => each.producerId);
   return { from: offset, open: new Set(open) };
 }

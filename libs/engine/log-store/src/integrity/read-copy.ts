@@ -1,5 +1,6 @@
-import { addOffset, minOffset, type Offset } from '@milena/model';
+import { minOffset, type Offset } from '@milena/model';
 import type { BatchBoundary } from '../segments/batch-boundary';
+import { awaitSteps } from '../segments/read-steps';
 import type { SegmentReader } from './segment-reader';
 import { walkSegment } from './walk-segment';
 
@@ -49,9 +50,13 @@ export async function readCopy(reader: SegmentReader, from: Offset, upTo: Offset
 /** Finds a batch before `from` on which the offset index and the log file agree; undefined if there is none. */
 export async function startBefore(reader: SegmentReader, from: Offset): Promise<BatchBoundary | undefined> {
   const { offsetIndex, baseOffset } = reader.segment;
-  if (from <= baseOffset) return undefined;
-  return offsetIndex.findBatchStart(addOffset(from, -1), async (position) => {
-    const batch = await reader.batchAt(position, baseOffset);
-    return typeof batch === 'string' ? undefined : batch.header;
-  });
+  for (let atMost = from - 1, step = 1; ; step *= 2) {
+    const entry = await awaitSteps(offsetIndex.lookup({ by: 'offset', atMost, skipped: 0 }));
+    if (entry === undefined) return undefined;
+    const { position, lastOffset } = entry;
+    const batch = position < 0 ? 'no position' : await reader.batchAt(position, baseOffset);
+    if (typeof batch !== 'string' && batch.header.lastOffset === lastOffset)
+      return { position, offset: batch.header.baseOffset };
+    atMost = lastOffset - step;
+  }
 }

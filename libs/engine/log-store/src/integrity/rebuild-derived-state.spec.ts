@@ -3,7 +3,7 @@ import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
 import { encodeTransactionMarker } from '@milena/record-batch';
 import type { PartitionLog } from '../partition-log';
 import { compact } from '../testing/keyed-log';
-import { at, batch, DIR, fill, logName, NOW, open, valueOf } from '../testing/log-fixture';
+import { abortedIn, at, batch, DIR, fill, logName, NOW, open, valueOf } from '../testing/log-fixture';
 import type { CopySource } from './fetch-copy';
 import type { Pause } from './segment-reader';
 
@@ -46,7 +46,7 @@ const rebuild = (log: PartitionLog, pause = proceed) =>
 const stateOf = (log: PartitionLog) => ({
   isStale: log.integrity.hasStaleState,
   lastStableOffset: log.lastStableOffset(log.logEndOffset),
-  aborted: log.abortedTransactions(at(0), log.logEndOffset),
+  aborted: abortedIn(log, at(0), log.logEndOffset),
   producers: [...log.producers()],
 });
 

@@ -1,12 +1,12 @@
 import type { Offset } from '@milena/model';
-import type { BatchHeader } from '@milena/record-batch';
+import { batchesOf, type BatchView } from '@milena/record-batch';
 import { ProducerState } from '@milena/replication';
 import { reportCorruption } from '../disk-reads/run-read';
 import type { LogState } from '../log-state';
 import { expireProducersEarly } from '../expire-producers-early';
 import { applyToProducerState, loggedBatch } from '../logged-batch';
-import { scanHeaders } from '../segments/batch-scan';
 import type { LogSegment } from '../segments/log-segment';
+import { awaitSteps, peekSteps, readBytes } from '../segments/read-steps';
 import type { AbortedTransaction } from '../segments/transaction-index';
 import type { RepairRequest } from './repair-segment';
 import { CHUNK_BYTES, ScanInterrupted, SegmentReader } from './segment-reader';
@@ -35,7 +35,7 @@ export async function rebuildDerivedState(
   const isCompacted = request.isCompacted || start < log.firstDirtyOffset;
   const snapshot = isCompacted
     ? { offset: start, entries: [] }
-    : await log.queue.withoutBlocking(() => snapshots.loadNewest(segments.first.baseOffset, staleFrom));
+    : await awaitSteps(snapshots.loadNewest(start, staleFrom));
   if (segments.from(snapshot.offset).some(({ corruptRanges }) => corruptRanges.length > 0))
     throw new ScanInterrupted('the log still has a corrupt range');
   const producers = new ProducerState(log.mirrorMarker);
@@ -92,7 +92,7 @@ class SegmentReplay {
         reportCorruption(log, { segmentBaseOffset, position, offset: from, reason });
         throw new ScanInterrupted('the log has another corrupt range');
       }
-      this.#apply(part.header, () => part.bytes);
+      this.#apply(part);
     }
   }
 
@@ -102,11 +102,10 @@ class SegmentReplay {
     const { log } = this.replay;
     if (segment.generation !== this.#generation || !log.segments.all.includes(segment))
       throw new ScanInterrupted('the segment changed during the replay');
-    if (segment.size - this.#next.position > TAIL_BYTES_MAX) return false;
-    log.queue.ifCached(() => {
-      for (const batch of scanHeaders(segment.file, this.#next.position, segment.size))
-        this.#apply(batch.header, () => segment.bytesOf(batch));
-    });
+    const { position } = this.#next;
+    if (segment.size - position > TAIL_BYTES_MAX) return false;
+    const rest = peekSteps(readBytes(segment.file, position, segment.size - position));
+    if (rest !== undefined) for (const batch of batchesOf(rest)) this.#apply(batch);
     return this.#next.position >= segment.size;
   }
 
@@ -120,12 +119,11 @@ class SegmentReplay {
     if (log.segments.isClosed(segment)) log.flusher.rolled(segment);
   }
 
-  #apply(header: BatchHeader, readBatch: () => Buffer): void {
+  #apply({ header, bytes }: BatchView): void {
     const { log, producers, request, from } = this.replay;
-    // The read comes first, because a miss of the cache aborts the call.
-    const batch = header.baseOffset < from ? undefined : loggedBatch(header, readBatch);
     this.#next = { position: this.#next.position + header.sizeInBytes, offset: header.nextOffset };
-    if (batch === undefined) return;
+    if (header.baseOffset < from) return;
+    const batch = loggedBatch(header, () => bytes);
     const aborted = applyToProducerState(producers, batch);
     expireProducersEarly(producers, log);
     if (aborted !== undefined) this.#aborted.push(aborted);

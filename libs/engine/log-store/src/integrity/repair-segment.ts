@@ -4,6 +4,7 @@ import { WRONG_EPOCH } from '../disk-reads/read-verified';
 import { localLogStartOffset } from '../log-start';
 import type { LogState } from '../log-state';
 import type { LogSegment } from '../segments/log-segment';
+import { awaitSteps } from '../segments/read-steps';
 import { CorruptTransactionIndex } from '../segments/transaction-index';
 import type { CorruptRange } from './corrupt-range';
 import { fetchCopy, hasAllRecords, ownCopy, type CopySource, type WantedCopy } from './fetch-copy';
@@ -171,8 +172,9 @@ async function hasAbortMarkers(
   { from, upTo }: Pick<CorruptRange, 'from' | 'upTo'>,
 ): Promise<boolean> {
   const markers = new Set(batches.flatMap(({ header }) => (header.recordCount > 0 ? [header.baseOffset] : [])));
+  const segment = log.segments.floor(from);
   try {
-    const aborted = await log.segments.from(from)[0]?.transactionIndex.findAsync(from, upTo);
+    const aborted = segment && (await awaitSteps(segment.transactionIndex.find(from, upTo)));
     return (aborted?.transactions ?? []).every(({ lastOffset }) => lastOffset >= upTo || markers.has(lastOffset));
   } catch (error) {
     // No consumer gets the entries of a corrupt index, and its rebuild waits for this repair.

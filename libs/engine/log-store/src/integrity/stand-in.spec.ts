@@ -2,7 +2,20 @@ import { producerId } from '@milena/model';
 import { createMemoryDisk } from '@milena/platform/testing';
 import { batchesOf, encodeTransactionMarker } from '@milena/record-batch';
 import type { PartitionLog } from '../partition-log';
-import { at, batch, corruptFile, DIR, fill, idempotent, logName, NOW, open, valueOf } from '../testing/log-fixture';
+import {
+  abortedIn,
+  at,
+  batch,
+  corruptFile,
+  DIR,
+  fill,
+  idempotent,
+  logName,
+  NOW,
+  open,
+  readNow,
+  valueOf,
+} from '../testing/log-fixture';
 
 const pause = (): Promise<boolean> => Promise.resolve(true);
 
@@ -62,14 +75,14 @@ function newReplicaOf(leader: PartitionLog): PartitionLog {
   const log = open();
   while (log.logEndOffset < leader.logEndOffset) {
     const read = { from: log.logEndOffset, upTo: leader.logEndOffset, maxBytes: 10_000, minOneBatch: true };
-    valueOf(log.appendAsFollower(valueOf(leader.read(read)).records));
+    valueOf(log.appendAsFollower(valueOf(readNow(leader, read)).records));
   }
   return log;
 }
 
 const transactionsOf = (log: PartitionLog) => ({
   lastStableOffset: log.lastStableOffset(log.logEndOffset),
-  aborted: log.abortedTransactions(at(0), log.logEndOffset).map((each) => [each.firstOffset, each.lastOffset]),
+  aborted: abortedIn(log, at(0), log.logEndOffset).map((each) => [each.firstOffset, each.lastOffset]),
 });
 const INTACT = {
   lastStableOffset: 6,

@@ -9,7 +9,8 @@ import {
 } from '@milena/model';
 import { MalformedInput } from '@milena/bytes';
 import { batchesOf, type BatchView } from '@milena/record-batch';
-import { offsetForTimestampAsync, offsetOfMaxTimestampAsync } from '../disk-reads/search-by-time';
+import { runRead } from '../disk-reads/run-read';
+import { findByTimestamp, findMaxTimestamp } from '../disk-reads/search-by-time';
 import { fetchUntil } from '../fetch-records';
 import { findInBatch, newestInBatch } from '../find-by-timestamp';
 import { localLogStartOffset } from '../log-start';
@@ -50,7 +51,7 @@ export async function searchByTime(lookup: Lookup, timestamp: TimestampMs, start
       if (!remote.ok || remote.value !== undefined) return remote;
       from = upTo;
     }
-    const local = await offsetForTimestampAsync(log, timestamp, from);
+    const local = await runRead(log, () => findByTimestamp(log, timestamp, from));
     // Otherwise local retention has deleted segments that the search may have needed.
     if (unsearched(from) >= localLogStartOffset(log)) return local;
   }
@@ -59,7 +60,7 @@ export async function searchByTime(lookup: Lookup, timestamp: TimestampMs, start
 /** Implements `PartitionLog.offsetOfMaxTimestampAsync`. */
 export async function searchMaxTimestamp(lookup: Lookup): Promise<Found> {
   const { log, owner, deadlineMs } = lookup;
-  const local = await offsetOfMaxTimestampAsync(log);
+  const local = await runRead(log, () => findMaxTimestamp(log));
   const { logStartOffset: from } = log;
   const upTo = localLogStartOffset(log);
   if (!local.ok || from >= upTo) return local;

@@ -1,6 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import type { DiskFile } from '@milena/platform';
-import { BATCH_HEADER_BYTES, readBatchHeader, type BatchHeader } from '@milena/record-batch';
+import { BATCH_HEADER_BYTES, readBatchHeader, tryReadBatchHeader, type BatchHeader } from '@milena/record-batch';
+import { readBytes, type ReadSteps } from './read-steps';
 
 /** A batch header and the file position at which the batch starts. */
 export interface ScannedBatch {
@@ -9,33 +10,52 @@ export interface ScannedBatch {
 }
 
 const CHUNK_BYTES_MIN = 4 * 1024;
-const CHUNK_BYTES_MAX = 64 * 1024;
-/** The bytes of a segment that one of the `ReadSteps` of a long scan covers. One read from the disk loads them. */
-export const STEP_BYTES = 128 * 1024;
-const NO_BYTES = Buffer.alloc(0);
+const CHUNK_BYTES_MAX = 128 * 1024;
+const NO_BYTES: Buffer = Buffer.alloc(0);
 
 /**
- * Iterates over the batch headers between two file positions without decoding records. Small batches are read in
- * chunks; of a large batch, only the start is read. Throws MalformedInput if a header is invalid or a batch extends
- * beyond `end`.
+ * Passes the batch headers between two file positions to `visit`, and returns the first batch for which that returns true.
+ * Small batches are read in growing chunks; of a large batch, only the start is read. Throws MalformedInput if a header is
+ * invalid or a batch extends beyond `end`.
  */
-export function* scanHeaders(file: DiskFile, start: number, end: number): Generator<ScannedBatch, void, undefined> {
+export function* scanHeaders(
+  file: DiskFile,
+  start: number,
+  end: number,
+  visit: (batch: ScannedBatch) => boolean | void,
+): ReadSteps<ScannedBatch | undefined> {
   let chunk = NO_BYTES;
   let chunkStart = start;
-  for (let position = start; position < end;) {
+  for (let position = start, lastBytes = 0; position < end; position += lastBytes) {
     if (end - position < BATCH_HEADER_BYTES)
       throw new MalformedInput(`batch header at position ${position} is truncated`);
     if (position + BATCH_HEADER_BYTES > chunkStart + chunk.length) {
-      const wanted = chunk.length === 0 ? CHUNK_BYTES_MIN : CHUNK_BYTES_MAX;
-      chunk = Buffer.allocUnsafe(Math.min(wanted, end - position));
+      const grown = Math.min(Math.max(2 * chunk.length, CHUNK_BYTES_MIN), CHUNK_BYTES_MAX);
+      const wanted = lastBytes > CHUNK_BYTES_MAX / 2 ? BATCH_HEADER_BYTES : grown;
+      chunk = yield* readBytes(file, position, Math.min(wanted, end - position));
       chunkStart = position;
-      const count = file.pread(chunk, position);
-      if (count < BATCH_HEADER_BYTES) throw new MalformedInput(`file ends inside the batch at position ${position}`);
-      chunk = chunk.subarray(0, count);
+      if (chunk.length < BATCH_HEADER_BYTES)
+        throw new MalformedInput(`file ends inside the batch at position ${position}`);
     }
-    const header = readBatchHeader(chunk, position - chunkStart);
-    if (position + header.sizeInBytes > end) throw new MalformedInput(`batch at position ${position} is truncated`);
-    yield { header, position };
-    position += header.sizeInBytes;
+    const batch = { header: readBatchHeader(chunk, position - chunkStart), position };
+    lastBytes = batch.header.sizeInBytes;
+    if (position + lastBytes > end) throw new MalformedInput(`batch at position ${position} is truncated`);
+    if (visit(batch) === true) return batch;
+  }
+  return undefined;
+}
+
+/** Reads the batch header at `position`; undefined if it is malformed. */
+export function* readHeaderAt(file: DiskFile, position: number): ReadSteps<BatchHeader | undefined> {
+  return tryReadBatchHeader(yield* readBytes(file, position, BATCH_HEADER_BYTES));
+}
+
+/** Returns undefined if the steps hit malformed data. */
+export function* unlessCorrupt<T>(steps: ReadSteps<T>): ReadSteps<T | undefined> {
+  try {
+    return yield* steps;
+  } catch (error) {
+    if (error instanceof MalformedInput) return undefined;
+    throw error;
   }
 }

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { DiskError } from '@milena/platform';
 import { createMemoryDisk } from '@milena/platform/testing';
 import { IndexFile } from './index-file';
+import { awaitSteps, readAtStartup } from './read-steps';
 
 const PATH = '/data/0.index';
 const BUFFERED = 3;
@@ -42,7 +43,8 @@ describe('a search of an index file', () => {
     for (let value = 0; value < 1000; value += 1) index.append(entryOf(value));
     for (let target = 0; target < 1000; target += 9) {
       positions.length = 0;
-      expect(index.lastWhere((entry) => entry.readInt32BE() <= target, 100)).toBe(target < 100 ? -1 : target);
+      const found = readAtStartup(index.lastWhere((entries, at) => entries.readInt32BE(at) <= target, 100));
+      expect(found?.index).toBe(target < 100 ? undefined : target);
       expect(positions.length).toBeLessThanOrEqual(4);
       expect(Math.min(...positions)).toBeGreaterThanOrEqual(400);
     }
@@ -77,9 +79,9 @@ describe('an index file with buffered entries', () => {
           disk.clearFaults();
         }
         expect(index.entryCount).toBe(values.length);
-        expect(values.map((_, at) => index.read(at).readInt32BE())).toEqual(values);
+        expect(values.map((_, at) => readAtStartup(index.read(at)).readInt32BE())).toEqual(values);
         const from = value % (values.length + 1);
-        expect(await index.readAsync(from, 3)).toEqual(bytesOf([...values.slice(from), 0, 0, 0].slice(0, 3)));
+        expect(await awaitSteps(index.read(from, 3))).toEqual(bytesOf([...values.slice(from), 0, 0, 0].slice(0, 3)));
         const written = onDisk().length / 4;
         expect(onDisk()).toEqual(bytesOf(values.slice(0, written)));
         expect(written).toBeGreaterThanOrEqual(Math.max(Math.min(1, values.length), values.length - BUFFERED));
@@ -97,7 +99,7 @@ describe('an index file with buffered entries', () => {
   it('returns the right entries if the buffer is reused during an asynchronous read', async () => {
     const { index } = setUp();
     for (const value of [1, 2, 3]) index.append(entryOf(value));
-    const reading = index.readAsync(0, 3);
+    const reading = awaitSteps(index.read(0, 3, { skipsCopy: true }));
     for (const value of [4, 5, 6]) index.append(entryOf(value));
     expect(await reading).toEqual(bytesOf([1, 2, 3]));
   });

@@ -1,14 +1,27 @@
 import { DiskError, type Disk, type DiskFile } from '@milena/platform';
+import type { ReadSteps } from './read-steps';
 
-/**
- * Most reads are near the log end, so an index search first checks whether its target is among this many newest
- * entries.
- */
-const NEWEST_ENTRIES = 4;
 /** Number of index entries that a search reads at once, because each read costs a system call or a thread hop. */
 export const BLOCK_ENTRIES = 256;
 /** Number of entries of an offset index or time index that share one write. */
 export const BUFFERED_ENTRIES = 32;
+
+/** An entry of an index, at the start of `entry`. */
+export interface FoundEntry {
+  readonly index: number;
+  readonly entry: Buffer;
+}
+
+/** Binary search for the number of leading indexes below `count` that satisfy `holds`. */
+export function countWhile(count: number, holds: (index: number) => boolean): number {
+  let low = 0;
+  for (let high = count; low < high;) {
+    const middle = (low + high) >>> 1;
+    if (holds(middle)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
 
 /** The first `count` entries of an index. `last` is all that the index needs of them once the others are gone. */
 export interface IndexPrefix<Entry> {
@@ -28,7 +41,6 @@ export class IndexFile {
   readonly wasFound: boolean;
   /** Counts the calls that removed or replaced entries. */
   rewrites = 0;
-  readonly #entry: Buffer;
   #file: DiskFile | undefined;
   /** The entries from `#writtenCount` on. Allocated only while the index grows. */
   #buffer: Buffer | undefined;
@@ -45,7 +57,6 @@ export class IndexFile {
     readonly entryBytes: number,
     private readonly bufferedEntriesMax = 0,
   ) {
-    this.#entry = Buffer.allocUnsafe(entryBytes);
     this.wasFound = disk.exists(path);
     if (this.wasFound) this.#entryCount = this.#writtenCount = Math.floor(this.#opened().size() / entryBytes);
   }
@@ -64,11 +75,22 @@ export class IndexFile {
     return this.#file === undefined || this.#file.size() === this.#writtenCount * this.entryBytes;
   }
 
-  /** Reads the entry at `index` into a buffer that the next call overwrites. */
-  read(index: number): Buffer {
-    if (index < this.#writtenCount) this.#opened().pread(this.#entry, index * this.entryBytes);
-    else this.#buffer?.copy(this.#entry, 0, (index - this.#writtenCount) * this.entryBytes);
-    return this.#entry;
+  /** Reads `count` entries into a new buffer. Entries that the file lacks, or that a truncation has removed, read as zeros. */
+  *read(index: number, count = 1, { skipsCopy = false } = {}): ReadSteps<Buffer> {
+    const { entryBytes } = this;
+    const entries = Buffer.allocUnsafe(count * entryBytes).fill(0);
+    const writtenBytes = Math.min(count, Math.max(0, this.#writtenCount - index)) * entryBytes;
+    // Copy the buffered entries before the wait, during which the buffer may be written and reused.
+    if (writtenBytes < entries.length)
+      this.#buffered?.subarray(Math.max(0, index - this.#writtenCount) * entryBytes).copy(entries, writtenBytes);
+    if (writtenBytes > 0)
+      yield {
+        file: this.#opened(),
+        position: index * entryBytes,
+        target: entries.subarray(0, writtenBytes),
+        skipsCopy,
+      };
+    return entries;
   }
 
   /** Appends an entry. If it throws DiskError, the entries are unchanged. */
@@ -99,58 +121,28 @@ export class IndexFile {
   }
 
   /**
-   * Binary search for the last entry that satisfies `isAtMost`, ignoring the first `skipped` entries. Returns its
-   * index, or -1 if there is none.
+   * Binary search for the last entry that satisfies `isAtMost`, ignoring the first `skipped` entries. Returns undefined if
+   * there is none.
    */
-  lastWhere(isAtMost: (entry: Buffer) => boolean, skipped = 0): number {
+  *lastWhere(isAtMost: (entries: Buffer, at: number) => boolean, skipped = 0): ReadSteps<FoundEntry | undefined> {
+    const { entryBytes } = this;
     let low = skipped;
     let high = this.#entryCount;
-    let fromBlock: ((index: number) => Buffer) | undefined;
-    for (let middle = Math.max(low, high - NEWEST_ENTRIES); low < high; middle = (low + high) >>> 1) {
-      if (high - low <= BLOCK_ENTRIES && high <= this.#writtenCount) fromBlock ??= this.#readBlock(low, high);
-      if (isAtMost(fromBlock?.(middle) ?? this.read(middle))) low = middle + 1;
-      else high = middle;
+    let found: FoundEntry | undefined;
+    // Most reads are near the log end, whose entries need no read of the file.
+    let from = Math.max(low, this.#writtenCount < high ? this.#writtenCount : high - BLOCK_ENTRIES);
+    for (let count = high - from; low < high;) {
+      const entries = yield* this.read(from, count);
+      const matched = countWhile(count, (index) => isAtMost(entries, index * entryBytes));
+      if (matched > 0) {
+        low = from + matched;
+        found = { index: low - 1, entry: entries.subarray((matched - 1) * entryBytes) };
+      }
+      if (matched < count) high = from + matched;
+      count = Math.min(high - low, BLOCK_ENTRIES);
+      from = low + ((high - low - count) >>> 1);
     }
-    return low === skipped ? -1 : low - 1;
-  }
-
-  /** Reads the written entries in [from, upTo) with one system call. Returns a function that gives one of them. */
-  #readBlock(from: number, upTo: number): (index: number) => Buffer {
-    const block = this.readRange(from, upTo);
-    return (index) => block.subarray((index - from) * this.entryBytes);
-  }
-
-  /** Reads the written entries in [from, upTo) into a new buffer. Entries that the file lacks read as zeros. */
-  readRange(from: number, upTo: number): Buffer {
-    const entries = Buffer.alloc((upTo - from) * this.entryBytes);
-    this.#opened().pread(entries, from * this.entryBytes);
-    return entries;
-  }
-
-  /** Reads `count` entries off the event loop. Entries that a truncation has removed read as zeros. */
-  async readAsync(index: number, count: number): Promise<Buffer> {
-    const entries = Buffer.alloc(count * this.entryBytes);
-    const writtenBytes = Math.max(0, this.#writtenCount - index) * this.entryBytes;
-    // Copy the buffered entries before the wait, during which the buffer may be written and reused.
-    const skippedBytes = Math.max(0, index - this.#writtenCount) * this.entryBytes;
-    this.#buffered?.subarray(skippedBytes).copy(entries, writtenBytes);
-    if (writtenBytes > 0) await this.#file?.read(entries.subarray(0, writtenBytes), index * this.entryBytes);
-    return entries;
-  }
-
-  /** Like `lastWhere`, but off the event loop. */
-  async lastWhereAsync(isAtMost: (entry: Buffer) => boolean): Promise<number> {
-    let low = 0;
-    let high = this.#entryCount;
-    while (high - low > BLOCK_ENTRIES) {
-      const middle = (low + high) >>> 1;
-      if (isAtMost(await this.readAsync(middle, 1))) low = middle + 1;
-      else high = middle;
-    }
-    if (low === high) return low - 1;
-    const block = await this.readAsync(low, high - low);
-    for (let at = 0; at < block.length && isAtMost(block.subarray(at)); at += this.entryBytes) low += 1;
-    return low - 1;
+    return found;
   }
 
   /** Truncates the index to its first `count` entries. */

@@ -1,20 +1,20 @@
-import { crc32c, MalformedInput, unlessMalformed } from '@milena/bytes';
+import { crc32c } from '@milena/bytes';
 import type { DiskQueue } from '@milena/disk-queue';
 import { invariant, LruCache, NO_TIMESTAMP, type Offset, type TimestampMs } from '@milena/model';
 import type { Disk, DiskFile } from '@milena/platform';
 import type { BatchHeader } from '@milena/record-batch';
-import { scanHeaders, STEP_BYTES, type ScannedBatch } from './batch-scan';
+import { readHeaderAt, scanHeaders, unlessCorrupt, type ScannedBatch } from './batch-scan';
 import type { CorruptRange } from '../integrity/corrupt-range';
 import type { BatchBoundary } from './batch-boundary';
 import type { LogConfig } from '../log-config';
 import type { IndexFile, IndexPrefix } from './index-file';
-import { OffsetIndex, type IndexedBatch } from './offset-index';
+import { OffsetIndex, type IndexedBatch, type IndexLookup } from './offset-index';
 import { unmarkSegment } from '../checkpoints/segment-markers';
-import { readStep, runReadSteps, type ReadSteps } from './read-steps';
+import { readAtStartup, readBytes, type ReadSteps } from './read-steps';
 import { segmentFileName } from './segment-files';
 import { SegmentTail } from './segment-tail';
 import { TimeIndex, type TimeIndexEntry } from './time-index';
-import { TransactionIndex, type AbortedTransaction, type RetainedAborted } from './transaction-index';
+import { TransactionIndex, type RetainedAborted } from './transaction-index';
 
 /** The file positions and relative offsets of a segment are int32. */
 export const INT32_MAX = 0x7fffffff;
@@ -29,24 +29,18 @@ export interface RollParams {
   readonly maxTimestamp: TimestampMs;
 }
 
-/** The entries that the indexes of a segment retain in a truncation. */
-interface RetainedEntries {
+/** What remains of a segment after a truncation at the batch boundary `position`. */
+export interface SegmentCut {
   readonly offsets: IndexPrefix<IndexedBatch | undefined>;
   readonly times: IndexPrefix<TimeIndexEntry>;
   readonly aborted: RetainedAborted;
   /** How often the indexes had been rewritten when these entries were found. */
   readonly rewrites: number;
-}
-
-/** What remains of a segment after a truncation at the batch boundary `position`. */
-export interface SegmentCut extends RetainedEntries {
   readonly position: number;
   /** The largest timestamp of the remaining batches. */
   readonly newest: TimeIndexEntry;
 }
 
-/** Index interval used when the indexes of a segment in use are rebuilt: Kafka's default for `index.interval.bytes`. */
-const REBUILT_INTERVAL_BYTES = 4096;
 /**
  * Limits the search for records newer than the last time index entry. With unordered timestamps it could cover the
  * entire segment.
@@ -63,15 +57,10 @@ function newestRecordIn({ recordCount, maxTimestamp }: SegmentBatch): TimestampM
   return recordCount === 0 ? NO_TIMESTAMP : maxTimestamp;
 }
 
-/** Runs a check that reads the log, and returns false if it hits malformed data. */
-function falseIfCorrupt(look: () => boolean): boolean {
-  return unlessMalformed(look) ?? false;
-}
-
 /**
  * One log segment: a log file and its indexes. A file position is found through the offset index and a short scan of
  * batch headers. The offset index and the time index have no checksums, so each entry used is verified against its
- * batch, and a mismatch rebuilds them. The log, not the segment, decides when to roll and orders the segments.
+ * batch, and passed over if it does not match. The scrubber rebuilds them. The log, not the segment, decides when to roll and orders the segments.
  */
 export class LogSegment {
   readonly #disk: Disk;
@@ -90,7 +79,7 @@ export class LogSegment {
   #bytesSinceIndexEntry = 0;
   #maxTimestamp: TimestampMs;
   #offsetOfMaxTimestamp: Offset;
-  #rollTimestamp: TimestampMs | undefined;
+  #firstTimestamp: TimestampMs = NO_TIMESTAMP;
   #pendingSync: Promise<void> = Promise.resolve();
   #isRemoved = false;
   /** Whether the segment has lost batches to a truncation and has not been empty since. */
@@ -102,8 +91,8 @@ export class LogSegment {
   #generation = 0;
   /** Cache of the last result of `find`. */
   #lastFound: ScannedBatch | undefined;
-  /** Position of the offset index entry that was verified most recently. */
-  #lastIndexed = 0;
+  /** The batch of the offset index entry that was verified most recently. */
+  #lastIndexed: ScannedBatch | undefined;
 
   /** Opens the files of the segment, or creates them. */
   constructor(
@@ -184,84 +173,50 @@ export class LogSegment {
   }
 
   /** Sanity check: whether the index files are complete and their last entries match the log file. */
-  hasSaneIndexes(): boolean {
+  *hasSaneIndexes(): ReadSteps<boolean> {
     const { offsetIndex, timeIndex, transactionIndex } = this;
     if (transactionIndex.isCorrupt) return false;
     const hasAborted = transactionIndex.file.entryCount > 0;
     if (!offsetIndex.file.wasFound || !timeIndex.file.wasFound) return this.#size === 0 && !hasAborted;
-    if (!offsetIndex.isSane(this.#size) || !timeIndex.isSane(this.#size)) return false;
-    const isNewest = (): boolean => this.#isNewest(timeIndex.last);
-    if (
-      !this.#isValidOffsetEntry(offsetIndex.last) ||
-      !this.#isValidTimeEntry(timeIndex.last) ||
-      !falseIfCorrupt(isNewest)
-    )
-      return false;
-    return this.#isValidAbortEntry(transactionIndex.last);
+    if (!offsetIndex.isSane(this.#size) || !(yield* timeIndex.isSane(this.#size))) return false;
+    if (offsetIndex.last !== undefined && (yield* this.#batchOf(offsetIndex.last)) === undefined) return false;
+    if (!(yield* this.#isValidTimeEntry(timeIndex.last))) return false;
+    if ((yield* unlessCorrupt(this.#isNewest(timeIndex.last))) !== true) return false;
+    const aborted = yield* transactionIndex.last();
+    if (aborted === undefined) return true;
+    const marker = (yield* unlessCorrupt(this.find(aborted.lastOffset)))?.header;
+    return marker?.isControl === true && marker.producerId === aborted.producerId;
   }
 
   /**
    * Whether no batch shortly after the last time index entry has a larger timestamp. One that has indicates a truncated
    * index.
    */
-  #isNewest({ timestamp, offset }: TimeIndexEntry): boolean {
-    const from = this.find(offset)?.position ?? 0;
-    for (const { header, position } of scanHeaders(this.#file, from, this.#size)) {
-      if (newestRecordIn(header) > timestamp) return false;
-      if (position - from > SEARCHED_BYTES_MAX) break;
-    }
-    return true;
+  *#isNewest({ timestamp, offset }: TimeIndexEntry): ReadSteps<boolean> {
+    const from = (yield* this.find(offset))?.position ?? 0;
+    const isNewer = ({ header }: ScannedBatch): boolean => newestRecordIn(header) > timestamp;
+    const isLast = (batch: ScannedBatch): boolean => isNewer(batch) || batch.position - from > SEARCHED_BYTES_MAX;
+    const last = yield* scanHeaders(this.#file, from, this.#size, isLast);
+    return last === undefined || !isNewer(last);
   }
 
-  /** Whether an offset index entry points to a batch with the indexed last offset. */
-  #isValidOffsetEntry(entry: IndexedBatch | undefined): boolean {
-    if (entry === undefined || entry.position === this.#lastIndexed) return true;
-    if (entry.position < 0 || entry.position >= this.#size) return false;
-    const isTrue = falseIfCorrupt(() => {
-      const [batch] = scanHeaders(this.#file, entry.position, this.#size);
-      return batch?.header.lastOffset === entry.lastOffset;
-    });
-    if (isTrue) this.#lastIndexed = entry.position;
-    return isTrue;
+  /** Returns the batch that an offset index entry points to, if that has the indexed last offset. */
+  *#batchOf({ position, lastOffset }: IndexedBatch): ReadSteps<ScannedBatch | undefined> {
+    if (position < 0 || position >= this.#size) return undefined;
+    const generation = this.#generation;
+    const known = this.#lastIndexed;
+    const header = known?.position === position ? known.header : yield* readHeaderAt(this.#file, position);
+    if (header?.lastOffset !== lastOffset) return undefined;
+    const batch = { header, position };
+    if (generation === this.#generation) this.#lastIndexed = batch;
+    return batch;
   }
 
   /** Whether a time index entry matches the timestamp of its batch. */
-  #isValidTimeEntry({ timestamp, offset }: TimeIndexEntry): boolean {
+  *#isValidTimeEntry({ timestamp, offset }: TimeIndexEntry): ReadSteps<boolean> {
     if (timestamp === NO_TIMESTAMP && offset === this.baseOffset) return true;
-    return falseIfCorrupt(() => {
-      const header = this.find(offset)?.header;
-      return header !== undefined && header.baseOffset <= offset && newestRecordIn(header) === timestamp;
-    });
-  }
-
-  /** Whether a transaction index entry points to a control batch of the same producer. */
-  #isValidAbortEntry(entry: AbortedTransaction | undefined): boolean {
-    if (entry === undefined) return true;
-    return falseIfCorrupt(() => {
-      const header = this.find(entry.lastOffset)?.header;
-      return header?.isControl === true && header.producerId === entry.producerId;
-    });
-  }
-
-  /** Looks up an index entry. If the entry fails verification, rebuilds the indexes and looks it up again. */
-  #indexed<T>(lookup: () => T, isTrue: (entry: T) => boolean): T {
-    const entry = lookup();
-    if (isTrue(entry)) return entry;
-    this.#rebuildIndexes();
-    return lookup();
-  }
-
-  #rebuildIndexes(): void {
-    this.resetIndexes();
-    try {
-      for (const { header, position } of scanHeaders(this.#file, 0, this.#size)) {
-        this.indexBatch(header, position, REBUILT_INTERVAL_BYTES);
-      }
-    } catch (error) {
-      // The log file is corrupt from here on too. A read that gets this far returns the error.
-      if (!(error instanceof MalformedInput)) throw error;
-    }
-    this.deactivate();
+    const header = (yield* unlessCorrupt(this.find(offset)))?.header;
+    return header !== undefined && header.baseOffset <= offset && newestRecordIn(header) === timestamp;
   }
 
   /** Completes and trims the indexes. Called when the segment stops being the active one. */
@@ -301,16 +256,14 @@ export class LogSegment {
     return (crc32c(Buffer.from(this.path('log'))) / 2 ** 32) * Math.min(segmentJitterMs, segmentMs);
   }
 
-  /** The largest timestamp of the segment's first batch, or -1 if the segment is empty. */
+  /** The largest timestamp of the segment's first batch, or -1 if there is no valid one. */
   get firstTimestamp(): TimestampMs {
-    if (this.#rollTimestamp !== undefined) return this.#rollTimestamp;
-    for (const { header } of scanHeaders(this.#file, 0, this.#size)) return (this.#rollTimestamp = header.maxTimestamp);
-    return NO_TIMESTAMP;
+    return this.#firstTimestamp;
   }
 
-  /** Reads `firstTimestamp` now, so that `mustRoll` needs no read. */
-  loadFirstTimestamp(): void {
-    falseIfCorrupt(() => this.firstTimestamp >= 0);
+  /** Reads `firstTimestamp` of a segment that this process has not written. */
+  *loadFirstTimestamp(): ReadSteps<void> {
+    if (this.#size > 0) this.#firstTimestamp = (yield* readHeaderAt(this.#file, 0))?.maxTimestamp ?? NO_TIMESTAMP;
   }
 
   /**
@@ -344,7 +297,7 @@ export class LogSegment {
       this.#maxTimestamp = newest;
       this.#offsetOfMaxTimestamp = batch.lastOffset;
     }
-    if (position === 0) this.#rollTimestamp = batch.maxTimestamp;
+    if (position === 0) this.#firstTimestamp = batch.maxTimestamp;
     if (this.#bytesSinceIndexEntry > indexIntervalBytes) {
       this.offsetIndex.append(batch.lastOffset, position);
       this.timeIndex.append({ timestamp: this.#maxTimestamp, offset: this.#offsetOfMaxTimestamp });
@@ -354,76 +307,59 @@ export class LogSegment {
   }
 
   /** Finds the first batch whose last offset is at least `at`. Returns undefined if the segment ends before `at`. */
-  find(at: Offset): ScannedBatch | undefined {
+  *find(at: Offset): ReadSteps<ScannedBatch | undefined> {
+    const last = this.#lastFound;
     // The followers and consumers of a partition all look for the same new batch.
-    if (at === this.#lastFound?.header.baseOffset) return this.#lastFound;
-    for (const batch of scanHeaders(this.#file, this.#positionBefore(at), this.#size)) {
-      if (batch.header.lastOffset < at) continue;
-      this.#lastFound = batch;
-      return batch;
+    if (at === last?.header.baseOffset) return last;
+    const generation = this.#generation;
+    let start = 0;
+    if (last !== undefined && at >= last.header.baseOffset)
+      start = at < last.header.nextOffset ? last.position : last.position + last.header.sizeInBytes;
+    // Only a sequential read skips the index: the last batch's length may be corrupt, and only the index leads past it.
+    if (at !== last?.header.nextOffset) start = Math.max(start, (yield* this.boundaryBefore(at)).position);
+    const found = yield* scanHeaders(this.#file, start, this.#size, ({ header }) => header.lastOffset >= at);
+    if (found !== undefined && generation === this.#generation) this.#lastFound = found;
+    return found;
+  }
+
+  /** Like `scanHeaders`, from the last indexed batch at or below offset `at` to the end of the segment. */
+  *scanFrom(at: Offset, visit: (batch: ScannedBatch) => boolean | void): ReadSteps<ScannedBatch | undefined> {
+    const { position } = yield* this.boundaryBefore(at);
+    return yield* scanHeaders(this.#file, position, this.#size, visit);
+  }
+
+  bytesOf({ header, position }: ScannedBatch): ReadSteps<Buffer> {
+    return readBytes(this.#file, position, header.sizeInBytes);
+  }
+
+  /** Finds the start of the last indexed batch that ends by offset `at`. */
+  boundaryBefore(at: Offset): ReadSteps<BatchBoundary> {
+    return this.#indexedBoundary('offset', at);
+  }
+
+  /** Finds the position of a batch that starts at or shortly before `position`. */
+  *batchStartBefore(position: number): ReadSteps<number> {
+    return (yield* this.#indexedBoundary('position', position)).position;
+  }
+
+  /** A lookup in the tail touches neither index entries nor batches before it, which may be out of the cache. */
+  *#indexedBoundary(by: IndexLookup['by'], atMost: number): ReadSteps<BatchBoundary> {
+    const { start } = this.tail;
+    const floor = start !== undefined && atMost >= start[by] ? start : undefined;
+    const skipped = floor?.indexEntries ?? 0;
+    // An entry that does not match its batch is passed over for an earlier one, in growing steps.
+    for (let limit = atMost, step = 1; ; step *= 2) {
+      const entry = yield* this.offsetIndex.lookup({ by, atMost: limit, skipped });
+      if (entry === undefined) return { position: floor?.position ?? 0, offset: floor?.offset ?? this.baseOffset };
+      const batch = yield* this.#batchOf(entry);
+      if (batch !== undefined) return { position: batch.position, offset: batch.header.baseOffset };
+      limit = (by === 'offset' ? entry.lastOffset : entry.position) - step;
     }
-    return undefined;
-  }
-
-  /**
-   * Returns the position from which to scan for an offset. Sequential reads reuse the last result and skip the index
-   * lookup.
-   */
-  #positionBefore(at: Offset): number {
-    if (this.#lastFound === undefined || at < this.#lastFound.header.baseOffset) return this.indexedPosition(at);
-    const { header, position } = this.#lastFound;
-    const known = at < header.nextOffset ? position : position + header.sizeInBytes;
-    // For any other offset, also consult the index: the cached batch's length may be corrupt, and only the index leads
-    // past it.
-    return at === header.nextOffset ? known : Math.max(this.indexedPosition(at), known);
-  }
-
-  /** Iterates over the batch headers from the last indexed batch at or below `at` to the end of the segment. */
-  headersFrom(at: Offset): Generator<ScannedBatch, void, undefined> {
-    return scanHeaders(this.#file, this.indexedPosition(at), this.#size);
-  }
-
-  bytesOf({ header, position }: ScannedBatch): Buffer {
-    const bytes = Buffer.allocUnsafe(header.sizeInBytes);
-    return bytes.subarray(0, this.#file.pread(bytes, position));
-  }
-
-  /**
-   * Returns the position of the last indexed batch at or below `at`. A lookup in the tail touches neither index entries nor
-   * batches before it, which may be out of the cache.
-   */
-  indexedPosition(at: Offset): number {
-    const { start } = this.tail;
-    const floor = start !== undefined && at >= start.offset ? start : undefined;
-    return this.#verifiedPosition(() => this.offsetIndex.lookup(at, floor?.indexEntries)) ?? floor?.position ?? 0;
-  }
-
-  /** Returns the position of a batch that starts at or shortly before `position`. */
-  batchStartBefore(position: number): number {
-    const { start } = this.tail;
-    const floor = start !== undefined && position >= start.position ? start : undefined;
-    const lookup = () => this.offsetIndex.lookupPosition(position, floor?.indexEntries);
-    return this.#verifiedPosition(lookup) ?? floor?.position ?? 0;
-  }
-
-  #verifiedPosition(lookup: () => IndexedBatch | undefined): number | undefined {
-    return this.#indexed(lookup, (found) => this.#isValidOffsetEntry(found))?.position;
-  }
-
-  /**
-   * Returns an offset up to which, according to the time index, all records are older than `timestamp`; at least the
-   * base offset.
-   */
-  olderUntil(timestamp: TimestampMs): Offset {
-    return this.#indexed(
-      () => this.timeIndex.lookup(timestamp),
-      (found) => this.#isValidTimeEntry(found),
-    ).offset;
   }
 
   /** Clears the offset index, the time index and the largest timestamp. The caller rebuilds them with `note`. */
   resetIndexes(): void {
-    this.#lastIndexed = 0;
+    this.#lastIndexed = undefined;
     this.offsetIndex.clear();
     this.timeIndex.clear();
     this.#resetTimestamps(this.timeIndex.last);
@@ -433,7 +369,7 @@ export class LogSegment {
     this.#bytesSinceIndexEntry = 0;
     this.#maxTimestamp = newest.timestamp;
     this.#offsetOfMaxTimestamp = newest.offset;
-    if (this.#size === 0) this.#rollTimestamp = undefined;
+    if (this.#size === 0) this.#firstTimestamp = NO_TIMESTAMP;
   }
 
   /**
@@ -441,49 +377,28 @@ export class LogSegment {
    * the first offset removed.
    */
   truncate(position: number, end: Offset): void {
-    this.applyCut(runReadSteps(this.planCut(position, end)));
+    this.applyCut(readAtStartup(this.planCut(position, end)));
   }
 
   /** Reads what `truncate` needs. */
   *planCut(position: number, end: Offset): ReadSteps<SegmentCut> {
-    const { entries, from } = yield* readStep(() => {
-      const found = this.#entriesBefore(position, end);
-      // The verification of an entry may have rebuilt the indexes.
-      return this.fits(found.entries) ? found : this.#entriesBefore(position, end);
-    });
+    const rewrites = this.#indexRewrites;
+    let offsets = yield* this.offsetIndex.prefixBefore(position);
+    let times = yield* this.timeIndex.prefixBelow(end);
+    const aborted = yield* this.transactionIndex.prefixBelow(end);
+    const isOffsetValid = offsets.last === undefined || (yield* this.#batchOf(offsets.last)) !== undefined;
+    if (!isOffsetValid || !(yield* this.#isValidTimeEntry(times.last))) {
+      offsets = { count: 0, last: undefined };
+      times = { count: 0, last: { timestamp: NO_TIMESTAMP, offset: this.baseOffset } };
+    }
     // The remaining batches may have a larger timestamp than the last time index entry.
-    let scanned = { newest: entries.times.last, upTo: from };
-    while (scanned.upTo < position) {
-      const before = scanned;
-      scanned = yield* readStep(() => this.#scanTimestamps(before, position));
-    }
-    return { ...entries, position, newest: scanned.newest };
-  }
-
-  /** Finds the index entries that a truncation retains, and the position of the first batch that they may not cover. */
-  #entriesBefore(position: number, end: Offset): { readonly entries: RetainedEntries; readonly from: number } {
-    const entries = {
-      rewrites: this.#indexRewrites,
-      offsets: this.offsetIndex.prefixBefore(position),
-      times: this.timeIndex.prefixBelow(end),
-      aborted: this.transactionIndex.prefixBelow(end),
-    };
-    const { last } = entries.times;
-    if (this.#isValidTimeEntry(last)) return { entries, from: position === 0 ? 0 : this.indexedPosition(last.offset) };
-    const times = { count: 0, last: { timestamp: NO_TIMESTAMP, offset: this.baseOffset } };
-    return { entries: { ...entries, offsets: { count: 0, last: undefined }, times }, from: 0 };
-  }
-
-  /** Continues the search for the largest timestamp before position `end` by one step. */
-  #scanTimestamps({ newest, upTo: from }: { newest: TimeIndexEntry; upTo: number }, end: number) {
-    const scanned = { newest, upTo: from };
-    for (const { header } of scanHeaders(this.#file, from, end)) {
+    let newest = times.last;
+    const from = times.count === 0 ? 0 : (yield* this.boundaryBefore(newest.offset)).position;
+    yield* scanHeaders(this.#file, from, position, ({ header }) => {
       const timestamp = newestRecordIn(header);
-      if (timestamp > scanned.newest.timestamp) scanned.newest = { timestamp, offset: header.lastOffset };
-      scanned.upTo += header.sizeInBytes;
-      if (scanned.upTo - from >= STEP_BYTES) break;
-    }
-    return scanned;
+      if (timestamp > newest.timestamp) newest = { timestamp, offset: header.lastOffset };
+    });
+    return { rewrites, offsets, times, aborted, position, newest };
   }
 
   get #indexRewrites(): number {
@@ -498,7 +413,7 @@ export class LogSegment {
   /** Truncates the segment without a read. */
   applyCut({ position, offsets, times, aborted, newest }: SegmentCut): void {
     this.#lastFound = undefined;
-    this.#lastIndexed = 0;
+    this.#lastIndexed = undefined;
     this.tail.truncate(position);
     this.readEnds = new LruCache(READ_ENDS_MAX);
     if (position < this.#size) {

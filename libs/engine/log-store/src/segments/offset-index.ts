@@ -1,8 +1,7 @@
 import { addOffset, type Offset } from '@milena/model';
 import type { Disk } from '@milena/platform';
-import type { BatchHeader } from '@milena/record-batch';
-import type { BatchBoundary } from './batch-boundary';
-import { BUFFERED_ENTRIES, IndexFile, type IndexPrefix } from './index-file';
+import { BUFFERED_ENTRIES, IndexFile, type FoundEntry, type IndexPrefix } from './index-file';
+import { readAtStartup, type ReadSteps } from './read-steps';
 
 const ENTRY_BYTES = 8;
 
@@ -10,6 +9,13 @@ const ENTRY_BYTES = 8;
 export interface IndexedBatch {
   readonly lastOffset: Offset;
   readonly position: number;
+}
+
+/** Selects the entries whose last offset or position is at most `atMost`, apart from the first `skipped` ones. */
+export interface IndexLookup {
+  readonly by: 'offset' | 'position';
+  readonly atMost: number;
+  readonly skipped: number;
 }
 
 /**
@@ -29,7 +35,7 @@ export class OffsetIndex {
   ) {
     this.file = new IndexFile(disk, path, ENTRY_BYTES, BUFFERED_ENTRIES);
     const { entryCount } = this.file;
-    const entry = entryCount === 0 ? undefined : this.file.read(entryCount - 1);
+    const entry = entryCount === 0 ? undefined : readAtStartup(this.file.read(entryCount - 1));
     this.#lastRelative = entry?.readInt32BE(0) ?? 0;
     this.#lastPosition = entry?.readInt32BE(4) ?? 0;
   }
@@ -59,42 +65,19 @@ export class OffsetIndex {
     this.#lastPosition = position;
   }
 
-  /** Returns the last entry whose offset is at most `target`, if any, ignoring the first `skipped` entries. */
-  lookup(target: Offset, skipped = 0): IndexedBatch | undefined {
-    if (skipped >= this.file.entryCount) return undefined;
-    const relative = target - this.baseOffset;
-    // Most reads are at the log end, and the last entry is cached in memory.
-    if (relative >= this.#lastRelative) return this.last;
-    return this.#batchAt(this.file.lastWhere((entry) => entry.readInt32BE(0) <= relative, skipped));
+  /** Finds the last entry within a limit. The index has no checksum, so the caller must compare the entry with its batch. */
+  *lookup({ by, atMost, skipped }: IndexLookup): ReadSteps<IndexedBatch | undefined> {
+    const [field, limit] = by === 'offset' ? [0, atMost - this.baseOffset] : [4, atMost];
+    if (skipped >= this.file.entryCount || limit <= 0) return undefined;
+    // Most reads are at the log end, and the last entry is in memory.
+    if (limit >= (by === 'offset' ? this.#lastRelative : this.#lastPosition)) return this.last;
+    return this.#batchOf(
+      yield* this.file.lastWhere((entries, at) => entries.readInt32BE(at + field) <= limit, skipped),
+    );
   }
 
-  /**
-   * Finds the start of an indexed batch that ends by offset `target`, off the event loop and without trusting the index.
-   * `headerAt` returns the header at a file position, or undefined if there is no valid one. An entry that does not match
-   * its batch is passed over for an earlier one, in growing steps. Returns undefined if no tried entry matches.
-   */
-  async findBatchStart(
-    target: Offset,
-    headerAt: (position: number) => Promise<BatchHeader | undefined>,
-  ): Promise<BatchBoundary | undefined> {
-    const relative = target - this.baseOffset;
-    let index = relative <= 0 ? -1 : await this.file.lastWhereAsync((entry) => entry.readInt32BE(0) <= relative);
-    for (let step = 1; index >= 0; index -= step, step *= 2) {
-      const { lastOffset, position } = this.#decode(await this.file.readAsync(index, 1));
-      if (lastOffset > target || position < 0) continue;
-      const header = await headerAt(position);
-      if (header?.lastOffset === lastOffset) return { position, offset: header.baseOffset };
-    }
-    return undefined;
-  }
-
-  /** Returns the last entry whose position is at most `position`, if any, ignoring the first `skipped` entries. */
-  lookupPosition(position: number, skipped = 0): IndexedBatch | undefined {
-    return this.#batchAt(this.file.lastWhere((entry) => entry.readInt32BE(4) <= position, skipped));
-  }
-
-  #batchAt(index: number): IndexedBatch | undefined {
-    return index < 0 ? undefined : this.#decode(this.file.read(index));
+  #batchOf(found: FoundEntry | undefined): IndexedBatch | undefined {
+    return found && this.#decode(found.entry);
   }
 
   #decode(entry: Buffer): IndexedBatch {
@@ -115,9 +98,9 @@ export class OffsetIndex {
   }
 
   /** Finds the entries of the batches that begin before `position`. */
-  prefixBefore(position: number): IndexPrefix<IndexedBatch | undefined> {
-    const index = this.file.lastWhere((entry) => entry.readInt32BE(4) < position);
-    return { count: index + 1, last: this.#batchAt(index) };
+  *prefixBefore(position: number): ReadSteps<IndexPrefix<IndexedBatch | undefined>> {
+    const found = yield* this.file.lastWhere((entries, at) => entries.readInt32BE(at + 4) < position);
+    return { count: (found?.index ?? -1) + 1, last: this.#batchOf(found) };
   }
 
   /** Drops the entries after a prefix, without a read. */

@@ -1,4 +1,5 @@
 import { invariant, type Offset } from '@milena/model';
+import { countWhile } from './index-file';
 import type { LogSegment } from './log-segment';
 
 /**
@@ -9,6 +10,9 @@ export class SegmentList {
   #segments: LogSegment[] = [];
   /** Counts the calls that removed or replaced segments. An asynchronous read uses it to detect them. */
   removals = 0;
+  /** For each closed segment, the lowest first offset of the aborted transactions that end in it or in a later closed one. */
+  #abortedFrom: { readonly removals: number; readonly offsets: readonly number[] } | undefined;
+  readonly #forgetAborted = (): void => void (this.#abortedFrom = undefined);
 
   get isEmpty(): boolean {
     return this.#segments.length === 0;
@@ -32,7 +36,32 @@ export class SegmentList {
 
   /** Whether a segment is in the log and not the active one. */
   isClosed(segment: LogSegment): boolean {
-    return this.#segments.includes(segment) && segment !== this.active;
+    return this.has(segment) && segment !== this.active;
+  }
+
+  has(segment: LogSegment): boolean {
+    return this.#segments[this.#floorIndex(segment.baseOffset)] === segment;
+  }
+
+  /** Returns the segment that may contain offset `at`, or the first one if `at` is below that. */
+  floor(at: Offset): LogSegment | undefined {
+    return this.#segments[Math.max(0, this.#floorIndex(at))];
+  }
+
+  after({ baseOffset }: LogSegment): LogSegment | undefined {
+    return this.#segments[this.#floorIndex(baseOffset) + 1];
+  }
+
+  /** Whether a transaction that is aborted in `segment` or later may have a record below offset `upTo`. */
+  mayHaveAborted(segment: LogSegment, upTo: Offset): boolean {
+    if (this.active.transactionIndex.firstOffset < upTo) return true;
+    if (this.#abortedFrom?.removals !== this.removals) {
+      let lowest = Infinity;
+      const closed = this.#segments.slice(0, -1).reverse();
+      const offsets = closed.map(({ transactionIndex }) => (lowest = Math.min(lowest, transactionIndex.firstOffset)));
+      this.#abortedFrom = { removals: this.removals, offsets: offsets.reverse() };
+    }
+    return (this.#abortedFrom.offsets[this.#floorIndex(segment.baseOffset)] ?? Infinity) < upTo;
   }
 
   push(segment: LogSegment): void {
@@ -42,6 +71,8 @@ export class SegmentList {
       next: segment.baseOffset,
     });
     this.#segments.push(segment);
+    this.#forgetAborted();
+    segment.transactionIndex.onRewritten = this.#forgetAborted;
   }
 
   /** Returns the segment that may contain offset `at` and all later ones; all segments if `at` is below the first. */
@@ -70,6 +101,7 @@ export class SegmentList {
     );
     this.removals += 1;
     this.#segments.splice(index, replaced.length, segment);
+    segment.transactionIndex.onRewritten = this.#forgetAborted;
   }
 
   takeAll(): readonly LogSegment[] {
@@ -84,14 +116,8 @@ export class SegmentList {
 
   /** Index of the last segment with a base offset of at most `at`; -1 when there is none. */
   #floorIndex(at: Offset): number {
-    let low = 0;
-    let high = this.#segments.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#at(middle).baseOffset <= at) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    const segments = this.#segments;
+    return countWhile(segments.length, (index) => (segments[index] as LogSegment).baseOffset <= at) - 1;
   }
 
   #at(index: number): LogSegment {

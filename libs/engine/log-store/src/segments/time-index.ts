@@ -2,6 +2,7 @@ import { addOffset, NO_TIMESTAMP, type Offset, type TimestampMs } from '@milena/
 import type { Disk } from '@milena/platform';
 import { clampTimestamp } from '@milena/record-batch';
 import { BUFFERED_ENTRIES, IndexFile, type IndexPrefix } from './index-file';
+import { readAtStartup, type ReadSteps } from './read-steps';
 
 const ENTRY_BYTES = 12;
 
@@ -13,8 +14,8 @@ export interface TimeIndexEntry {
 }
 
 /** An index that Kafka has written has the exact value of a timestamp beyond 2^53. */
-function timestampIn(entry: Buffer): TimestampMs {
-  return clampTimestamp(entry.readInt32BE(0) * 2 ** 32 + entry.readUInt32BE(4));
+function timestampIn(entries: Buffer, at = 0): TimestampMs {
+  return clampTimestamp(entries.readInt32BE(at) * 2 ** 32 + entries.readUInt32BE(at + 4));
 }
 
 /**
@@ -32,15 +33,12 @@ export class TimeIndex {
     private readonly baseOffset: Offset,
   ) {
     this.file = new IndexFile(disk, path, ENTRY_BYTES, BUFFERED_ENTRIES);
-    this.#last = this.#entryAt(this.file.entryCount - 1);
+    const { entryCount } = this.file;
+    this.#last = this.#entryIn(entryCount === 0 ? undefined : readAtStartup(this.file.read(entryCount - 1)));
   }
 
-  #entryAt(index: number): TimeIndexEntry {
-    if (index < 0) return { timestamp: NO_TIMESTAMP, offset: this.baseOffset };
-    return this.#entryIn(this.file.read(index));
-  }
-
-  #entryIn(entry: Buffer): TimeIndexEntry {
+  #entryIn(entry: Buffer | undefined): TimeIndexEntry {
+    if (entry === undefined) return { timestamp: NO_TIMESTAMP, offset: this.baseOffset };
     return { timestamp: timestampIn(entry), offset: addOffset(this.baseOffset, Math.max(0, entry.readInt32BE(8))) };
   }
 
@@ -50,11 +48,11 @@ export class TimeIndex {
   }
 
   /** Whether the index is plausible for a closed log file of `logBytes`. Zeros left by a crash fail this check. */
-  isSane(logBytes: number): boolean {
+  *isSane(logBytes: number): ReadSteps<boolean> {
     const { entryCount } = this.file;
     if (!this.file.hasOnlyCompleteEntries() || entryCount === 0) return logBytes === 0;
     if (this.#last.timestamp < 0 || (this.#last.timestamp === 0 && this.#last.offset === this.baseOffset)) return false;
-    return entryCount === 1 || this.#last.timestamp > this.#entryAt(entryCount - 2).timestamp;
+    return entryCount === 1 || this.#last.timestamp > timestampIn(yield* this.file.read(entryCount - 2));
   }
 
   /** The entry with the largest timestamp; {-1, base offset} when empty. */
@@ -76,26 +74,19 @@ export class TimeIndex {
    * Returns the last entry below `timestamp`; all records up to its offset are older. Returns {-1, base offset} if
    * there is none.
    */
-  lookup(timestamp: TimestampMs): TimeIndexEntry {
-    return this.#entryAt(this.file.lastWhere((entry) => timestampIn(entry) < timestamp));
-  }
-
-  /** Like `lookup`, but off the event loop. Resolves to undefined if there is no such entry. */
-  async lookupAsync(timestamp: TimestampMs): Promise<TimeIndexEntry | undefined> {
-    const index = await this.file.lastWhereAsync((entry) => timestampIn(entry) < timestamp);
-    return index < 0 ? undefined : this.#entryIn(await this.file.readAsync(index, 1));
+  *lookup(timestamp: TimestampMs): ReadSteps<TimeIndexEntry> {
+    return this.#entryIn((yield* this.file.lastWhere((entries, at) => timestampIn(entries, at) < timestamp))?.entry);
   }
 
   clear(): void {
-    this.file.truncateEntries(0);
-    this.#last = this.#entryAt(-1);
+    this.truncate({ count: 0, last: this.#entryIn(undefined) });
   }
 
   /** Finds the entries below offset `end`. */
-  prefixBelow(end: Offset): IndexPrefix<TimeIndexEntry> {
+  *prefixBelow(end: Offset): ReadSteps<IndexPrefix<TimeIndexEntry>> {
     const relative = end - this.baseOffset;
-    const index = this.file.lastWhere((entry) => entry.readInt32BE(8) < relative);
-    return { count: index + 1, last: this.#entryAt(index) };
+    const found = yield* this.file.lastWhere((entries, at) => entries.readInt32BE(at + 8) < relative);
+    return { count: (found?.index ?? -1) + 1, last: this.#entryIn(found?.entry) };
   }
 
   /** Drops the entries after a prefix, without a read. */

@@ -4,6 +4,7 @@ import { encodeTransactionMarker } from '@milena/record-batch';
 import type { PartitionLog } from '../partition-log';
 import { compact, later } from '../testing/keyed-log';
 import {
+  abortedIn,
   at,
   batch,
   corruptFile,
@@ -52,8 +53,8 @@ function written(disk: MemoryDisk): PartitionLog {
 }
 
 const restart = (disk: MemoryDisk) => open(disk, { config, cleanShutdown: true, isCheckpointed: true });
-const abortedIn = (log: PartitionLog) => log.abortedTransactions(at(0), log.logEndOffset);
-const EXPECTED = abortedIn(written(createMemoryDisk()));
+const allAborted = (log: PartitionLog) => abortedIn(log, at(0), log.logEndOffset);
+const EXPECTED = allAborted(written(createMemoryDisk()));
 const fetchFrom = (log: PartitionLog, from: number) => ({
   from: at(from),
   upTo: log.logEndOffset,
@@ -92,7 +93,7 @@ describe.each([4, 7])('a corrupt transaction index of segment %i', (base) => {
       await written(disk).close();
       change(disk, nameOf(base));
       const log = restart(disk);
-      expect(abortedIn(log)).toEqual(EXPECTED);
+      expect(allAborted(log)).toEqual(EXPECTED);
       await log.close();
       expect(restart(disk).recovery.scannedSegments).toBe(0);
     }
@@ -111,7 +112,7 @@ describe.each([4, 7])('a corrupt transaction index of segment %i', (base) => {
       await expect(compact(log)).rejects.toThrow(`transaction index of segment ${base}`);
       expect(reported).toEqual([base, base, base, base]);
       await scrub(log, base);
-      expect(abortedIn(log)).toEqual(EXPECTED);
+      expect(allAborted(log)).toEqual(EXPECTED);
     }
   });
 
@@ -121,9 +122,9 @@ describe.each([4, 7])('a corrupt transaction index of segment %i', (base) => {
     flip(9)(disk, nameOf(base));
     const to = at(base === 4 ? 5 : 9);
     log.truncateTo(to);
-    expect(() => abortedIn(log)).toThrow('is corrupt');
+    expect(() => allAborted(log)).toThrow('is corrupt');
     await log.close();
-    expect(abortedIn(restart(disk))).toEqual(EXPECTED.filter(({ lastOffset }) => lastOffset < to));
+    expect(allAborted(restart(disk))).toEqual(EXPECTED.filter(({ lastOffset }) => lastOffset < to));
   });
 });
 
@@ -133,10 +134,10 @@ describe('a transaction index', () => {
     await written(disk).close();
     for (const base of [4, 7]) remove(disk, nameOf(base, 'txncrc'));
     const log = restart(disk);
-    expect([log.recovery.scannedSegments, abortedIn(log)]).toEqual([0, EXPECTED]);
+    expect([log.recovery.scannedSegments, allAborted(log)]).toEqual([0, EXPECTED]);
     await log.close();
     for (const base of [4, 7]) remove(disk, nameOf(base));
-    expect(abortedIn(restart(disk))).toEqual(EXPECTED);
+    expect(allAborted(restart(disk))).toEqual(EXPECTED);
   });
 
   it('is replaced by a new file if the disk cannot read it', async () => {
@@ -156,7 +157,7 @@ describe('a transaction index', () => {
     remove(disk, nameOf(4));
     flip(65)(disk, logName(4));
     await restart(disk).close();
-    expect(() => abortedIn(restart(disk))).toThrow('is corrupt');
+    expect(() => allAborted(restart(disk))).toThrow('is corrupt');
   });
 
   it('stays usable across blocks, truncations, a rewrite of its segment and a restart', async () => {
@@ -166,7 +167,7 @@ describe('a transaction index', () => {
     for (const count of [600, 513, 512, 256, 255, 300]) {
       log.truncateTo(at(2 * count));
       while (log.logEndOffset < 2 * count) for (const step of [write, end]) step(log, 1);
-      expect(abortedIn(log).map(({ lastOffset }) => lastOffset)).toEqual(lastOffsets(count));
+      expect(allAborted(log).map(({ lastOffset }) => lastOffset)).toEqual(lastOffsets(count));
     }
     log.roll();
     valueOf(await log.integrity.rebuildIndexes(at(0), pause));

@@ -1,7 +1,8 @@
 import { extendCrc32c, MalformedInput } from '@milena/bytes';
 import type { Offset } from '@milena/model';
 import { DiskError, type Disk } from '@milena/platform';
-import { BLOCK_ENTRIES, IndexFile } from './index-file';
+import { BLOCK_ENTRIES, countWhile, IndexFile } from './index-file';
+import { readAtStartup, type ReadSteps } from './read-steps';
 
 const ENTRY_BYTES = 34;
 const VERSION = 0;
@@ -27,19 +28,31 @@ export interface FoundAborted {
   readonly isComplete: boolean;
 }
 
-function entryIn(bytes: Buffer): AbortedTransaction {
-  const int64At = (at: number): number => bytes.readInt32BE(at) * 2 ** 32 + bytes.readUInt32BE(at + 4);
+/** The position of each field in an entry. */
+const FIELD = { producerId: 2, firstOffset: 10, lastOffset: 18, lastStableOffset: 26 } as const;
+
+function int64At(bytes: Buffer, at: number): Offset {
+  return (bytes.readInt32BE(at) * 2 ** 32 + bytes.readUInt32BE(at + 4)) as Offset;
+}
+
+function entryIn(bytes: Buffer, at: number): AbortedTransaction {
   return {
-    producerId: int64At(2),
-    firstOffset: int64At(10) as Offset,
-    lastOffset: int64At(18) as Offset,
-    lastStableOffset: int64At(26) as Offset,
+    producerId: int64At(bytes, at + FIELD.producerId),
+    firstOffset: int64At(bytes, at + FIELD.firstOffset),
+    lastOffset: int64At(bytes, at + FIELD.lastOffset),
+    lastStableOffset: int64At(bytes, at + FIELD.lastStableOffset),
   };
+}
+
+/** Counts the leading entries whose abort marker is below offset `at`. */
+function countBelow(entries: Buffer, at: Offset): number {
+  const lastOffsetOf = (index: number): Offset => int64At(entries, index * ENTRY_BYTES + FIELD.lastOffset);
+  return countWhile(entries.length / ENTRY_BYTES, (index) => lastOffsetOf(index) < at);
 }
 
 /** Decodes the entries in the content of a transaction index, one at a time. */
 export function* entriesIn(bytes: Buffer): Generator<AbortedTransaction, undefined> {
-  for (let at = 0; at < bytes.length; at += ENTRY_BYTES) yield entryIn(bytes.subarray(at));
+  for (let at = 0; at < bytes.length; at += ENTRY_BYTES) yield entryIn(bytes, at);
 }
 
 function writeEntry(
@@ -64,19 +77,25 @@ export class CorruptTransactionIndex extends MalformedInput {
 interface Prefix {
   readonly count: number;
   readonly crc: number;
+  /** The lowest first offset. */
+  readonly firstOffset: number;
   /** Offset of the last abort marker. */
   readonly lastOffset: number;
 }
 
-const NO_ENTRIES: Prefix = { count: 0, crc: 0, lastOffset: -1 };
+const NO_ENTRIES: Prefix = { count: 0, crc: 0, firstOffset: Infinity, lastOffset: -1 };
 
 /** The entries that a truncation retains; undefined if the index is corrupt where it is cut. */
 export type RetainedAborted = Prefix | undefined;
 
 function extended(prefix: Prefix, entries: Buffer): Prefix {
   if (entries.length === 0) return prefix;
-  const { lastOffset } = entryIn(entries.subarray(-ENTRY_BYTES));
-  return { count: prefix.count + entries.length / ENTRY_BYTES, crc: extendCrc32c(prefix.crc, entries), lastOffset };
+  let { firstOffset } = prefix;
+  for (let at = 0; at < entries.length; at += ENTRY_BYTES)
+    firstOffset = Math.min(firstOffset, int64At(entries, at + FIELD.firstOffset));
+  const lastOffset = int64At(entries, entries.length - ENTRY_BYTES + FIELD.lastOffset);
+  const count = prefix.count + entries.length / ENTRY_BYTES;
+  return { count, crc: extendCrc32c(prefix.crc, entries), firstOffset, lastOffset };
 }
 
 /** Adds the entries with records in [from, upTo) to `found`. Returns true if no later entry can have such records. */
@@ -85,8 +104,8 @@ function collect(
   { from, upTo }: { from: Offset; upTo: Offset },
   found: AbortedTransaction[],
 ): boolean {
-  for (const entry of entriesIn(entries)) {
-    if (entry.lastOffset < from) continue;
+  for (let at = countBelow(entries, from) * ENTRY_BYTES; at < entries.length; at += ENTRY_BYTES) {
+    const entry = entryIn(entries, at);
     if (entry.firstOffset < upTo) found.push(entry);
     if (entry.lastStableOffset >= upTo) return true;
   }
@@ -103,6 +122,8 @@ function collect(
 export class TransactionIndex {
   readonly file: IndexFile;
   readonly checksumFile: IndexFile;
+  /** Called when entries are removed or replaced. */
+  onRewritten: (() => void) | undefined;
   readonly #scratch = Buffer.allocUnsafe(ENTRY_BYTES);
   /** The entries up to the end of each block. All blocks but the last have BLOCK_ENTRIES entries. */
   #blocks: Prefix[] = [];
@@ -123,7 +144,7 @@ export class TransactionIndex {
     this.checksumFile = new IndexFile(disk, pathOf('txncrc'), CHECKSUM_BYTES);
     try {
       const { checksumFile } = this;
-      if (checksumFile.entryCount > 0) this.#sealed = Buffer.from(checksumFile.read(0));
+      if (checksumFile.entryCount > 0) this.#sealed = readAtStartup(checksumFile.read(0));
       else if (!checksumFile.hasOnlyCompleteEntries()) this.#sealed = Buffer.alloc(0);
       this.#isCorrupt = !this.#load() || this.#sealed?.equals(this.#checksum()) === false;
     } catch (error) {
@@ -137,9 +158,9 @@ export class TransactionIndex {
     const { file } = this;
     let before = this.baseOffset - 1;
     for (let index = 0; index < file.entryCount; index += BLOCK_ENTRIES) {
-      const entries = file.readRange(index, Math.min(index + BLOCK_ENTRIES, file.entryCount));
+      const entries = readAtStartup(file.read(index, Math.min(BLOCK_ENTRIES, file.entryCount - index)));
       for (let at = 0; at < entries.length; at += ENTRY_BYTES) {
-        const { firstOffset, lastOffset, lastStableOffset } = entryIn(entries.subarray(at));
+        const { firstOffset, lastOffset, lastStableOffset } = entryIn(entries, at);
         const isPossible = firstOffset >= 0 && firstOffset < lastOffset && lastStableOffset <= lastOffset + 1;
         if (entries.readInt16BE(at) !== VERSION || lastOffset <= before || !isPossible) return false;
         before = lastOffset;
@@ -179,6 +200,7 @@ export class TransactionIndex {
     this.#blocks = [...former.#blocks];
     this.#isCorrupt = former.#isCorrupt;
     this.#sealed = former.#sealed;
+    this.onRewritten?.();
     if (this.checksumFile.entryCount > 0) return;
     this.#sealed = undefined;
     this.seal();
@@ -189,10 +211,15 @@ export class TransactionIndex {
     return this.#isCorrupt;
   }
 
-  /** The last entry, or undefined if the index is empty. */
-  get last(): AbortedTransaction | undefined {
+  /** No transaction of this index has a record below this offset. */
+  get firstOffset(): number {
+    return this.#isCorrupt ? -1 : this.#all.firstOffset;
+  }
+
+  /** Reads the last entry; undefined if the index is empty. */
+  *last(): ReadSteps<AbortedTransaction | undefined> {
     const { entryCount } = this.file;
-    return entryCount === 0 ? undefined : entryIn(this.file.read(entryCount - 1));
+    return entryCount === 0 ? undefined : entryIn(yield* this.file.read(entryCount - 1), 0);
   }
 
   append(transaction: AbortedTransaction): void {
@@ -215,63 +242,47 @@ export class TransactionIndex {
     this.#isCorrupt = false;
     const blockBytes = BLOCK_ENTRIES * ENTRY_BYTES;
     for (let at = 0; at < entries.length; at += blockBytes) this.#added(entries.subarray(at, at + blockBytes));
+    this.onRewritten?.();
   }
 
   /** The aborted transactions with records at or after `from` and before `upTo`. Throws CorruptTransactionIndex. */
-  find(from: Offset, upTo: Offset): FoundAborted {
-    const transactions: AbortedTransaction[] = [];
-    for (let block = this.#blockWith(from); block < this.#blocks.length; block += 1)
-      if (collect(this.#read(block), { from, upTo }, transactions)) return { transactions, isComplete: true };
-    return { transactions, isComplete: false };
-  }
-
-  /** Like `find`, but off the event loop. */
-  async findAsync(from: Offset, upTo: Offset): Promise<FoundAborted> {
+  *find(from: Offset, upTo: Offset): ReadSteps<FoundAborted> {
     const transactions: AbortedTransaction[] = [];
     const { rewrites } = this.file;
     for (let block = this.#blockWith(from); block < this.#blocks.length; block += 1) {
-      const entries = await this.#readAsync(block);
-      if (this.file.rewrites !== rewrites) return this.findAsync(from, upTo);
+      const entries = yield* this.#read(block);
+      if (this.file.rewrites !== rewrites) return yield* this.find(from, upTo);
       if (entries === undefined) throw new CorruptTransactionIndex(this.baseOffset);
       if (collect(entries, { from, upTo }, transactions)) return { transactions, isComplete: true };
     }
     return { transactions, isComplete: false };
   }
 
-  /** Whether the file has the entries that were written. Reads all of it, off the event loop. */
-  async isIntact(): Promise<boolean> {
+  /** Whether the file has the entries that were written. Reads all of it. */
+  *isIntact(): ReadSteps<boolean> {
     const { rewrites } = this.file;
     for (let block = 0; block < this.#blocks.length; block += 1)
-      if ((await this.#readAsync(block)) === undefined) return this.file.rewrites !== rewrites && this.isIntact();
+      if ((yield* this.#read(block, { skipsCopy: true })) === undefined)
+        return this.file.rewrites !== rewrites && (yield* this.isIntact());
     return !this.#isCorrupt;
   }
 
   /** Returns the first block with an abort marker at or after offset `at`, or else the number of blocks. */
   #blockWith(at: Offset): number {
     if (this.#isCorrupt) throw new CorruptTransactionIndex(this.baseOffset);
-    return this.#blocks.findLastIndex(({ lastOffset }) => lastOffset < at) + 1;
+    const blocks = this.#blocks;
+    return countWhile(blocks.length, (block) => (blocks[block] as Prefix).lastOffset < at);
   }
 
   #bounds(block: number): readonly [before: Prefix, after: Prefix] {
     return [this.#blocks[block - 1] ?? NO_ENTRIES, this.#blocks[block] ?? NO_ENTRIES];
   }
 
-  #read(block: number): Buffer {
+  /** Returns undefined if the block is corrupt, or was rewritten during the read. */
+  *#read(block: number, options?: { readonly skipsCopy: boolean }): ReadSteps<Buffer | undefined> {
     const [before, after] = this.#bounds(block);
     try {
-      const entries = this.file.readRange(before.count, after.count);
-      if (extendCrc32c(before.crc, entries) === after.crc) return entries;
-    } catch (error) {
-      this.#readFailed(error);
-    }
-    throw new CorruptTransactionIndex(this.baseOffset);
-  }
-
-  /** Resolves to undefined if the block is corrupt, or was rewritten during the read. */
-  async #readAsync(block: number): Promise<Buffer | undefined> {
-    const [before, after] = this.#bounds(block);
-    try {
-      const entries = await this.file.readAsync(before.count, after.count - before.count);
+      const entries = yield* this.file.read(before.count, after.count - before.count, options);
       if (extendCrc32c(before.crc, entries) === after.crc) return entries;
     } catch (error) {
       this.#readFailed(error);
@@ -286,17 +297,16 @@ export class TransactionIndex {
   }
 
   /** Finds the entries whose abort marker is below offset `at`, for `truncate`. */
-  prefixBelow(at: Offset): RetainedAborted {
-    try {
-      const block = this.#blockWith(at);
-      if (block === this.#blocks.length) return this.#all;
-      const entries = this.#read(block);
-      const count = [...entriesIn(entries)].findIndex(({ lastOffset }) => lastOffset >= at);
-      return extended(this.#bounds(block)[0], entries.subarray(0, count * ENTRY_BYTES));
-    } catch (error) {
-      if (!(error instanceof CorruptTransactionIndex)) throw error;
-      return at <= this.baseOffset ? NO_ENTRIES : undefined;
-    }
+  *prefixBelow(at: Offset): ReadSteps<RetainedAborted> {
+    const ifCorrupt = at <= this.baseOffset ? NO_ENTRIES : undefined;
+    if (this.#isCorrupt) return ifCorrupt;
+    const block = this.#blockWith(at);
+    if (block === this.#blocks.length) return this.#all;
+    const [before] = this.#bounds(block);
+    const entries = yield* this.#read(block);
+    return entries === undefined
+      ? ifCorrupt
+      : extended(before, entries.subarray(0, countBelow(entries, at) * ENTRY_BYTES));
   }
 
   /** Truncates the index without a read. */
@@ -306,6 +316,7 @@ export class TransactionIndex {
     this.#blocks.length = Math.floor(prefix.count / BLOCK_ENTRIES);
     if (prefix.count % BLOCK_ENTRIES > 0) this.#blocks.push(prefix);
     this.#isCorrupt = retained === undefined;
+    this.onRewritten?.();
   }
 
   clear(): void {

@@ -2,7 +2,7 @@ import { producerId, timestampMs, type Offset } from '@milena/model';
 import { memoryCompressor } from '@milena/platform/testing';
 import { BATCH_HEADER_BYTES, batchesOf, decodeRecords, replaceRecords, type LogRecord } from '@milena/record-batch';
 import type { Compaction, CompactionRequest } from '../compaction/compaction-request';
-import { batch, NOW, valueOf } from './log-fixture';
+import { batch, NOW, readNow, valueOf } from './log-fixture';
 import type { PartitionLog } from '../partition-log';
 
 /** A keyed record: the key and its new value, or null for a tombstone. */
@@ -53,7 +53,7 @@ export async function recordsOf(log: PartitionLog, from: Offset = log.logStartOf
   const found: LogRecord[] = [];
   for (let next = from; next < log.logEndOffset;) {
     const read = valueOf(
-      log.read({ from: next, upTo: log.logEndOffset, maxBytes: 4096, minOneBatch: true, skipsEmpty: true }),
+      readNow(log, { from: next, upTo: log.logEndOffset, maxBytes: 4096, minOneBatch: true, skipsEmpty: true }),
     );
     if (read.records.length === 0) break;
     for (const { header, bytes } of batchesOf(read.records)) {

@@ -1,5 +1,14 @@
-import { offset, producerId, timestampMs, ZERO_OFFSET, type Offset, type Result, type Uuid } from '@milena/model';
-import { noMeter, silentLogger, type Clock } from '@milena/platform';
+import {
+  offset,
+  producerId,
+  timestampMs,
+  ZERO_OFFSET,
+  type Offset,
+  type Result,
+  type TimestampMs,
+  type Uuid,
+} from '@milena/model';
+import { noMeter, silentLogger, type Clock, type DiskFile } from '@milena/platform';
 import {
   createMemoryDisk,
   createSeededRandom,
@@ -15,6 +24,9 @@ import { openPartitionLog } from '../open-partition-log';
 import type { FetchedRecords, LogRead, PartitionLogOptions } from '../partition-log-types';
 import { segmentFileName } from '../segments/segment-files';
 import { fetchAsync } from '../disk-reads/read-batches';
+import { findByTimestamp, findMaxTimestamp } from '../disk-reads/search-by-time';
+import { findAborted } from '../query-log';
+import { readAtStartup } from '../segments/read-steps';
 import { fetchResult, fetchTail } from '../fetch-records';
 import type { PartitionLog } from '../partition-log';
 
@@ -103,7 +115,7 @@ export function fill(log: PartitionLog, batches: number, { records = 2, epoch = 
 export function contents(log: PartitionLog, from: Offset = log.logStartOffset): readonly string[] {
   const found: string[] = [];
   for (let next = from; next < log.logEndOffset;) {
-    const read = valueOf(log.read({ from: next, upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true }));
+    const read = valueOf(readNow(log, { from: next, upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true }));
     for (const { header, bytes } of batchesOf(read.records)) {
       decodeRecords(bytes);
       found.push(`${header.baseOffset}..${header.lastOffset}@${header.partitionLeaderEpoch}`);
@@ -132,6 +144,16 @@ export function corruptFile(disk: MemoryDisk, name: string, change: (bytes: Buff
   file.close();
 }
 
+/** Replaces methods of each file that `disk` opens from now on. */
+export function withFiles(disk: MemoryDisk, replace: (file: DiskFile) => Partial<DiskFile>): MemoryDisk {
+  const openFile = disk.open.bind(disk);
+  disk.open = (path, options) => {
+    const file = openFile(path, options);
+    return { ...file, ...replace(file) };
+  };
+  return disk;
+}
+
 /** Shorthand for `offset(value)`. */
 export const at = (value: number): Offset => offset(value);
 
@@ -141,6 +163,26 @@ export const logName = (base: number): string => segmentFileName(at(base), 'log'
 /** Removes all but the first batch of a segment that `fill` wrote, as a power failure may. */
 export function loseTail(disk: MemoryDisk, base: number): void {
   corruptFile(disk, logName(base), (bytes) => bytes.subarray(0, batch(2).length));
+}
+
+/** `PartitionLog.read`, at once. */
+export function readNow(log: PartitionLog, read: LogRead) {
+  return readAtStartup(log.read(read));
+}
+
+/** The aborted transactions with records in [from, upTo), at once. */
+export function abortedIn(log: PartitionLog, from: Offset, upTo: Offset) {
+  return readAtStartup(findAborted(log['log'], from, upTo));
+}
+
+/** Searches the local records by time, at once. */
+export function offsetForTime(log: PartitionLog, timestamp: TimestampMs, from = log.logStartOffset) {
+  return readAtStartup(findByTimestamp(log['log'], timestamp, from));
+}
+
+/** Finds the local record with the largest timestamp, at once. */
+export function newestRecord(log: PartitionLog) {
+  return readAtStartup(findMaxTimestamp(log['log']));
 }
 
 /** Reads off the event loop, also in the tail of the log. */
@@ -155,5 +197,5 @@ export function fetchForClient(log: PartitionLog, read: LogRead, listsAborted: b
 
 /** Finds batches as a consumer's fetch does in the tail of a log, also before it. */
 export function locate(log: PartitionLog, read: LogRead, readNowMax: number) {
-  return fetchResult(fetchTail(log['log'], { ...read, readNowMax }));
+  return fetchResult(readAtStartup(fetchTail(log['log'], { ...read, readNowMax })));
 }

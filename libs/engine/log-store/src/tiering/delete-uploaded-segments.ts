@@ -6,6 +6,7 @@ import { ScanInterrupted } from '../integrity/segment-reader';
 import type { LogState } from '../log-state';
 import { countDeletableSegments, type RetentionInput } from '../retention';
 import { dropFirstSegments, tryRoll } from '../segments/delete-segments';
+import { awaitSteps } from '../segments/read-steps';
 import { producersAt } from './producers-at';
 
 /** What local retention may delete. */
@@ -86,12 +87,12 @@ async function persistStateAt(log: LogState, at: Offset, isOpen: () => boolean):
 
 /** Returns the last segment base up to `upTo` that already has a valid producer snapshot, and fsyncs that snapshot. */
 async function lastDurableSnapshot(log: LogState, upTo: Offset, isOpen: () => boolean): Promise<Offset | undefined> {
-  const { segments, snapshots, queue, flusher } = log;
+  const { segments, snapshots, flusher } = log;
   const written = new Set(snapshots.offsets());
   for (const { baseOffset } of segments.all.slice(1).reverse()) {
     if (baseOffset > upTo || !isOpen() || !written.has(baseOffset)) continue;
     // This deletes the snapshot if it is corrupt.
-    await queue.withoutBlocking(() => snapshots.loadNewest(baseOffset, baseOffset));
+    await awaitSteps(snapshots.loadNewest(baseOffset, baseOffset));
     if (await flusher.flushSnapshot(baseOffset)) return baseOffset;
   }
   return undefined;

@@ -1,4 +1,3 @@
-import { inlineQueue, type DiskQueue } from '@milena/disk-queue';
 import { producerId, timestampMs, type Offset, type RemoteLogState } from '@milena/model';
 import { silentLogger } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
@@ -20,9 +19,11 @@ import {
   logName,
   NOW,
   open,
+  readNow,
   SMALL,
   TOPIC_ID,
   valueOf,
+  withFiles,
 } from '../testing/log-fixture';
 import type { LocalRetention } from './delete-uploaded-segments';
 import { producersAt } from './producers-at';
@@ -315,33 +316,38 @@ describe('a tiered log', () => {
   it.each([
     ['truncated', (log: PartitionLog) => log.truncateTo(at(4))],
     ['compacted', (log: PartitionLog) => compact(log)],
-  ])('retains its measured backlog when a slow read ends in a segment that was %s since', async (_name, change) => {
+  ])('measures its backlog again when a slow read ends in a segment that was %s since', async (_name, change) => {
     const disk = createMemoryDisk();
     let endRead = (): void => undefined;
     const slowRead = new Promise<void>((resolve) => (endRead = resolve));
     let isCached = true;
-    const queue: DiskQueue = {
-      ...inlineQueue(disk),
-      ifCached: (work) => (isCached ? work() : undefined),
-      withoutBlocking: (work) => (isCached ? work() : slowRead.then(work)),
-    };
-    const log = open(disk, { queue });
+    let isSlow = false;
+    const log = open(
+      withFiles(disk, (file) => ({
+        peek: (target, position) => (isCached ? file.peek(target, position) : undefined),
+        read: (target, position) => (isSlow ? slowRead : Promise.resolve()).then(() => file.read(target, position)),
+      })),
+    );
     const table = new TableWriter();
     for (const key of 'aabcde') await table.append(log, { rows: [[key, 'value']] });
     log.roll();
     const measure = async (cache: 'hit' | 'miss') => {
       isCached = cache === 'hit';
+      isSlow = !isCached;
       const { bytes } = log.tiering.backlog(at(2));
       await new Promise(setImmediate);
-      isCached = true;
+      [isCached, isSlow] = [true, false];
       return bytes;
     };
     expect(await measure('miss')).toBe(0);
     await change(log);
-    const bytes = await measure('hit');
-    expect(bytes).toBeGreaterThan(0);
     endRead();
     await new Promise(setImmediate);
+    const bytes = await measure('hit');
+    expect(bytes).toBe(
+      log.sizeInBytes -
+        valueOf(readNow(log, { from: at(0), upTo: at(2), maxBytes: 1 << 20, minOneBatch: true })).records.length,
+    );
     expect(await measure('miss')).toBe(bytes);
   });
 

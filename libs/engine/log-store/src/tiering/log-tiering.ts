@@ -1,4 +1,3 @@
-import { MalformedInput } from '@milena/bytes';
 import {
   addOffset,
   hasRemoteRecords,
@@ -9,13 +8,14 @@ import {
   type RemoteLogState,
   type Result,
 } from '@milena/model';
-import { DiskError } from '@milena/platform';
 import type { EpochEntry } from '@milena/replication';
-import { BackgroundLookup } from '../disk-reads/background-lookup';
+import { readStable } from '../disk-reads/run-read';
 import { localLogStartOffset, setLogStartOffset } from '../log-start';
 import type { LogState } from '../log-state';
 import { moveLogStart } from '../segments/delete-segments';
 import type { LogSegment } from '../segments/log-segment';
+import { runSteps, type ReadSteps } from '../segments/read-steps';
+import { BatchAtOffset } from './batch-at-offset';
 import { deleteUploadedSegments, type LocalRetention } from './delete-uploaded-segments';
 import { withoutPurgedTransactions } from './producers-at';
 import { endRestart, restartLog, startAtBase, type LogRestart } from './restart-log';
@@ -44,15 +44,16 @@ interface ClosedSegment {
  * passes the committed state. Unless they return a Result, methods throw DiskError or reject with it.
  */
 export class LogTiering {
-  /** Where `backlog` last found its offset, because finding it reads the disk. */
-  #found: { segment: LogSegment; generation: number; from: Offset; position: number } | undefined;
-  readonly #lookup: BackgroundLookup;
+  /** The first batch that is not uploaded, and the last one that is. */
+  readonly #next: BatchAtOffset;
+  readonly #last: BatchAtOffset;
 
   constructor(
     private readonly log: LogState,
     private readonly isOpen: () => boolean,
   ) {
-    this.#lookup = new BackgroundLookup(log);
+    this.#next = new BatchAtOffset(log);
+    this.#last = new BatchAtOffset(log);
   }
 
   /** Whether the first leader epochs are lost, as with leader-epoch-checkpoint, or were trimmed before `enable`. */
@@ -88,8 +89,21 @@ export class LogTiering {
     this.log.flusher.directoryChanged();
   }
 
-  /** Whether the log continues the remote log: it reaches the remote end, and has not diverged below it. */
-  agreesWith({ startOffset, endOffset, lastEpoch }: RemoteLogState): boolean {
+  /**
+   * Whether the log continues the remote log: it reaches the remote end, and has not diverged below it. False while that is
+   * unknown, so whoever acts on a disagreement first calls `prepareComparison`.
+   */
+  agreesWith(remote: RemoteLogState): boolean {
+    return this.#compare(remote) === true;
+  }
+
+  /** Returns undefined if `agreesWith` knows its result, and otherwise a promise for when to call this again. */
+  prepareComparison(remote: RemoteLogState): Promise<void> | undefined {
+    const agrees = this.#compare(remote);
+    return typeof agrees === 'boolean' ? undefined : agrees;
+  }
+
+  #compare({ startOffset, endOffset, lastEpoch }: RemoteLogState): boolean | Promise<void> {
     const { logStartOffset, logEndOffset, epochs, isRestarting, segments, gapMarker, firstDirtyOffset } = this.log;
     if (isRestarting || logEndOffset < endOffset) return false;
     if (startOffset === endOffset) return true;
@@ -99,8 +113,10 @@ export class LogTiering {
     const last = addOffset(endOffset, -1);
     if (epochs.epochAt(last) === lastEpoch) return true;
     // A leader that disagrees discards acknowledged records, so the epoch cache, which has no checksum, is not enough.
-    const [segment] = segments.from(last);
-    const header = segment && unlessUnreadable(() => segment.find(last))?.header;
+    const segment = segments.floor(last);
+    const batch = segment && this.#last.find(segment, last);
+    if (batch instanceof Promise) return batch;
+    const header = batch?.header;
     if (header !== undefined && header.baseOffset <= last) return header.partitionLeaderEpoch === lastEpoch;
     // Compaction has removed the batch, and with it perhaps the only sign of its epoch.
     return endOffset <= maxOffset(gapMarker.offset, firstDirtyOffset) && epochs.epochAt(last) < lastEpoch;
@@ -122,19 +138,8 @@ export class LogTiering {
   /** Undefined while it is being read. An unreadable segment counts as empty, so that size retention never deletes too much. */
   #positionOf(segment: LogSegment, from: Offset): number | undefined {
     if (from <= segment.baseOffset) return 0;
-    const { generation } = segment;
-    const known = (): number | undefined => {
-      const found = this.#found;
-      return found?.segment === segment && found.generation === generation && found.from === from
-        ? found.position
-        : undefined;
-    };
-    const lookUp = (): void => {
-      if (segment.generation !== generation || !this.log.segments.all.includes(segment)) return;
-      this.#found = { segment, generation, from, position: segment.find(from)?.position ?? segment.size };
-    };
-    if (known() !== undefined) return known();
-    return unlessUnreadable(() => this.#lookup.attempt(lookUp)) === undefined ? segment.size : known();
+    const batch = this.#next.find(segment, from);
+    return batch instanceof Promise ? undefined : (batch?.position ?? segment.size);
   }
 
   /** Returns the first closed segment that has a batch from offset `from` on. */
@@ -192,13 +197,18 @@ export class LogTiering {
 
   /** Replaces a future log, which a crash discards anyway, with an empty one where the local part of `source` begins. */
   async startCopyOf({ log: source }: LogTiering): Promise<void> {
-    await source.queue.withoutBlocking(() => {
-      const { logStartOffset, segments, epochs, snapshots, purgeMarker } = source;
-      const offset = segments.first.baseOffset;
-      const producers = withoutPurgedTransactions(source, offset, snapshots.loadNewest(offset, offset).entries);
-      startAtBase(this.log, { logStartOffset, offset, epochs: epochs.entries, producers });
-      this.log.purgeMarker.raiseTo(purgeMarker.offset);
+    await runSteps(this.#startCopyOf(source));
+  }
+
+  *#startCopyOf(source: LogState): ReadSteps<void> {
+    const { segments, snapshots, epochs, purgeMarker } = source;
+    const { offset, entries } = yield* readStable(source, () => {
+      const { baseOffset } = segments.first;
+      return snapshots.loadNewest(baseOffset, baseOffset);
     });
+    const producers = withoutPurgedTransactions(source, offset, entries);
+    startAtBase(this.log, { logStartOffset: source.logStartOffset, offset, epochs: epochs.entries, producers });
+    this.log.purgeMarker.raiseTo(purgeMarker.offset);
   }
 
   /** Puts the epochs of the remote log before those that the log still has. */
@@ -211,15 +221,5 @@ export class LogTiering {
     for (const { epoch, startOffset } of local) epochs.assign(epoch, startOffset);
     epochs.truncateFromStart(logStartOffset);
     flusher.epochsChanged();
-  }
-}
-
-/** Returns the result of a lookup in a segment, or undefined if the segment cannot be read. */
-function unlessUnreadable<T>(lookUp: () => T): T | undefined {
-  try {
-    return lookUp();
-  } catch (error) {
-    if (error instanceof MalformedInput || error instanceof DiskError) return undefined;
-    throw error;
   }
 }

@@ -6,6 +6,7 @@ import { ScanInterrupted, SegmentReader, type Pause } from '../integrity/segment
 import { walkSegment } from '../integrity/walk-segment';
 import type { LogState } from '../log-state';
 import { applyToProducerState, loggedBatch } from '../logged-batch';
+import { awaitSteps } from '../segments/read-steps';
 
 /**
  * Returns the producer state at `at`, the base offset of a segment other than the first. If that snapshot is missing or
@@ -17,10 +18,8 @@ export async function producersAt(log: LogState, at: Offset, isOpen: () => boole
   const check = (): void => {
     if (log.truncations !== truncations || !isOpen()) throw new ScanInterrupted('the log was truncated or closed');
   };
-  const snapshot = await log.queue.withoutBlocking(() => {
-    check();
-    return snapshots.loadNewest(segments.first.baseOffset, at);
-  });
+  check();
+  const snapshot = await awaitSteps(snapshots.loadNewest(segments.first.baseOffset, at)).finally(check);
   const entries = withoutPurgedTransactions(log, snapshot.offset, snapshot.entries);
   if (snapshot.offset === at) return entries;
   const producers = new ProducerState(log.mirrorMarker);

@@ -5,12 +5,13 @@ import { batchesOf } from '@milena/record-batch';
 import type { EpochEntry } from '@milena/replication';
 import { encodeProducerSnapshot } from '../checkpoints/producer-snapshot';
 import { findBoundary } from '../disk-reads/find-boundary';
-import { findAborted } from '../disk-reads/read-batches';
 import { CorruptBatch, readVerified, type SegmentView } from '../disk-reads/read-verified';
-import { reportCorruption, reportIfCorruptIndex, viewOf } from '../disk-reads/run-read';
+import { readStable, reportCorruption, reportIfCorruptIndex, viewOf } from '../disk-reads/run-read';
 import { CHUNK_BYTES, ScanInterrupted } from '../integrity/segment-reader';
 import type { LogState } from '../log-state';
+import { findAborted } from '../query-log';
 import type { BatchBoundary } from '../segments/batch-boundary';
+import { awaitSteps, type ReadSteps } from '../segments/read-steps';
 import type { AbortedTransaction } from '../segments/transaction-index';
 import { producersAt } from './producers-at';
 
@@ -135,7 +136,7 @@ class UploadReader {
   /** Returns undefined if the segment has no batch from offset `from` on. */
   async describe(from: Offset, mark: UploadMark | undefined): Promise<UploadSource | undefined> {
     const { log, view } = this;
-    const start = await this.#batchWith(from);
+    const start = await awaitSteps(this.#batchWith(from));
     if (start.position >= view.size) return undefined;
     const { endOffset, lastEpoch, retentionTimestamp, producerSnapshot } = mark ?? (await this.#segmentEnd());
     return {
@@ -144,7 +145,7 @@ class UploadReader {
       sizeBytes: view.size - start.position,
       lastEpoch,
       retentionTimestamp,
-      abortedTransactions: await findAborted(log, from, endOffset),
+      abortedTransactions: await awaitSteps(readStable(log, () => findAborted(log, from, endOffset))),
       epochs: log.epochs.entries.filter(({ startOffset }) => startOffset < endOffset),
       producerSnapshot,
       slices: () => this.#slices(start),
@@ -155,16 +156,18 @@ class UploadReader {
     const { log, view } = this;
     // The source ends with its last batch, not with a gap that Kafka's compaction has left: replicas compare the leader
     // epoch of its last offset.
-    const { offset: endOffset, previousEpoch: lastEpoch = NO_EPOCH } = await this.#batchWith(view.endOffset);
+    const { offset: endOffset, previousEpoch: lastEpoch = NO_EPOCH } = await awaitSteps(
+      this.#batchWith(view.endOffset),
+    );
     const producerSnapshot = encodeProducerSnapshot(await producersAt(log, view.endOffset, this.isOpen));
     return { endOffset, lastEpoch, retentionTimestamp: view.segment.largestTimestamp, producerSnapshot };
   }
 
   /** Finds the first batch that ends above offset `at`, or else the end of the last batch. */
-  async #batchWith(at: Offset): Promise<BatchBoundary> {
-    let start = await findBoundary(this.view, at);
+  *#batchWith(at: Offset): ReadSteps<BatchBoundary> {
+    let start = yield* findBoundary(this.view, at);
     while (start.position < this.view.size) {
-      const { bytes } = await readVerified(this.view, start, { maxBytes: SEARCH_BYTES, allocate: Buffer.allocUnsafe });
+      const { bytes } = yield* readVerified(this.view, start, { maxBytes: SEARCH_BYTES, allocate: Buffer.allocUnsafe });
       for (const { header } of batchesOf(bytes)) {
         if (header.nextOffset > at) return start;
         const { sizeInBytes, nextOffset, partitionLeaderEpoch } = header;
@@ -178,7 +181,7 @@ class UploadReader {
     const limits = { maxBytes: CHUNK_BYTES, allocate: Buffer.allocUnsafe };
     for (let start = first; start.position < this.view.size;) {
       const from = start;
-      const read = await this.run(() => readVerified(this.view, from, limits));
+      const read = await this.run(() => awaitSteps(readVerified(this.view, from, limits)));
       if (!read.ok) return yield read;
       start = read.value.end;
       yield success(read.value.bytes);

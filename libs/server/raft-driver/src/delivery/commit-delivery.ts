@@ -1,10 +1,10 @@
-import type { DiskQueue } from '@milena/disk-queue';
 import { minOffset, type Offset, ZERO_OFFSET } from '@milena/model';
 import type { Timers } from '@milena/platform';
-import type { Leadership, RaftLog } from '@milena/raft';
+import type { Leadership } from '@milena/raft';
 import { CommittedBatches } from './committed-batches';
 import { ListenerProgress } from './listener-progress';
 import type { MetadataLogListener } from '../metadata-log';
+import type { MetadataRaftLog } from '../log/metadata-raft-log';
 import type { SnapshotStore } from '../snapshots/snapshot-store';
 import type { RaftTracing } from '../tracing/raft-tracing';
 
@@ -30,8 +30,7 @@ export interface CommitDelivery {
 
 /** What a CommitDelivery reads, and where it reports a fatal error. */
 export interface CommitDeliveryOptions {
-  readonly queue: DiskQueue;
-  readonly log: RaftLog;
+  readonly log: MetadataRaftLog;
   readonly snapshots: SnapshotStore;
   readonly timers: Timers;
   /** The committed offset that was stored on this node's disk at startup. */
@@ -42,11 +41,11 @@ export interface CommitDeliveryOptions {
 
 /** Delivers from `log` and `snapshots`. If a listener throws, the error goes to `onFatal` and delivery stops. */
 export function createCommitDelivery(options: CommitDeliveryOptions): CommitDelivery {
-  const { queue, log, snapshots, timers, tracing, onFatal } = options;
+  const { log, snapshots, timers, tracing, onFatal } = options;
   const progresses: ListenerProgress[] = [];
   const batches = new CommittedBatches(log, tracing);
   const resumeAfter = (reading: Promise<void>): void => void reading.then(run, onFatal);
-  const sources = { queue, log, batches, snapshots, resumeAfter };
+  const sources = { log, batches, snapshots, resumeAfter };
   let highWatermark: Offset = ZERO_OFFSET;
   let { committedAtStart } = options;
   let leadership: Leadership | undefined;

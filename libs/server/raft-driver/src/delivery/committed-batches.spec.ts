@@ -1,4 +1,6 @@
+import { readAtStartup, readBytes } from '@milena/log-store';
 import { offset, timestampMs } from '@milena/model';
+import { createMemoryDisk } from '@milena/platform/testing';
 import { encodeBatch } from '@milena/record-batch';
 import { CommittedBatches } from './committed-batches';
 
@@ -11,8 +13,10 @@ function firstChunkLength(sizes: readonly number[]): number {
     end += length;
     return batch;
   });
-  const log = { read: () => Buffer.concat(batches) };
-  return new CommittedBatches(log, undefined).next(offset(0), offset(end)).length;
+  const file = createMemoryDisk().open('/log', { create: true });
+  file.pwrite(Buffer.concat(batches), 0);
+  const log = { records: () => readBytes(file, 0, file.size()) };
+  return readAtStartup(new CommittedBatches(log, undefined).next(offset(0), offset(end))).length;
 }
 
 describe('a chunk of committed batches', () => {

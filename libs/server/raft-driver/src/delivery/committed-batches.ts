@@ -1,8 +1,9 @@
+import type { ReadSteps } from '@milena/log-store';
 import { invariant, type Offset } from '@milena/model';
 import type { TraceContext } from '@milena/platform';
-import type { RaftLog } from '@milena/raft';
 import { batchesOf, type BatchView } from '@milena/record-batch';
 import { committedBatch } from '../log/committed-batch';
+import type { MetadataRaftLog } from '../log/metadata-raft-log';
 import type { CommittedBatch } from '../metadata-log';
 import type { RaftTracing } from '../tracing/raft-tracing';
 
@@ -37,14 +38,16 @@ export class CommittedBatches {
   #last: { readonly from: Offset; readonly upTo: Offset; readonly batches: readonly DeliveredBatch[] } | undefined;
 
   constructor(
-    private readonly log: Pick<RaftLog, 'read'>,
+    private readonly log: Pick<MetadataRaftLog, 'records'>,
     private readonly tracing: Pick<RaftTracing, 'traceOf'> | undefined,
   ) {}
 
-  /** Returns the next chunk of batches between `from` and `highWatermark`, at least one. */
-  next(from: Offset, highWatermark: Offset): readonly DeliveredBatch[] {
+  /** Returns the next chunk of batches between `from` and `highWatermark`: at least one, unless retention has passed `from`. */
+  *next(from: Offset, highWatermark: Offset): ReadSteps<readonly DeliveredBatch[]> {
     if (this.#last?.from === from && this.#last.upTo === highWatermark) return this.#last.batches;
-    const batches = this.chunkOf(batchesOf(this.log.read(from, CHUNK_BYTES)), from, highWatermark);
+    const records = yield* this.log.records(from, CHUNK_BYTES);
+    if (records === undefined) return [];
+    const batches = this.chunkOf(batchesOf(records), from, highWatermark);
     this.#last = { from, upTo: highWatermark, batches };
     return batches;
   }

@@ -1,5 +1,5 @@
 import type { LeaderInfo } from '@milena/controller-client';
-import type { DiskQueue } from '@milena/disk-queue';
+import { runSteps, unlessStale, type ReadSteps } from '@milena/log-store';
 import {
   addOffset,
   invariant,
@@ -45,7 +45,6 @@ export interface ListenerSources {
   readonly log: Pick<RaftLog, 'startOffset'>;
   readonly batches: CommittedBatches;
   readonly snapshots: Pick<SnapshotStore, 'latest' | 'open'>;
-  readonly queue: Pick<DiskQueue, 'withoutBlocking'>;
   /** Continues the delivery after a read of the disk, which may reject. */
   resumeAfter(reading: Promise<void>): void;
 }
@@ -130,9 +129,9 @@ export class ListenerProgress {
   }
 
   /** Runs `read`, and returns true if it has completed. Otherwise it completes later, and then the delivery resumes. */
-  #hasRead(read: () => void): boolean {
-    const reading = this.sources.queue.withoutBlocking(read);
-    if (!(reading instanceof Promise)) return true;
+  #hasRead(read: ReadSteps<void>, shouldContinue: () => boolean): boolean {
+    const reading = runSteps(unlessStale(() => !shouldContinue(), read));
+    if (!(reading instanceof Promise)) return shouldContinue();
     this.#isReading = true;
     this.sources.resumeAfter(reading.then(() => void (this.#isReading = false)));
     return false;
@@ -181,16 +180,14 @@ export class ListenerProgress {
   }
 
   #deliverBatches(highWatermark: Offset, shouldContinue: () => boolean): void {
-    const { log, batches } = this.sources;
-    const read = (): void => {
-      // Retention may pass the listener while the read waits for the disk.
-      if (shouldContinue() && this.#nextOffset >= log.startOffset())
-        this.#chunk = batches.next(this.#nextOffset, highWatermark);
-    };
-    if (this.#chunk.length === 0 && !this.#hasRead(read)) return;
+    if (this.#chunk.length === 0 && !this.#hasRead(this.#readChunk(highWatermark), shouldContinue)) return;
     const chunk = this.#chunk;
     this.#chunk = [];
     this.#deliver(chunk, shouldContinue);
+  }
+
+  *#readChunk(highWatermark: Offset): ReadSteps<void> {
+    this.#chunk = yield* this.sources.batches.next(this.#nextOffset, highWatermark);
   }
 
   #deliverAhead(shouldContinue: () => boolean): void {
@@ -234,7 +231,7 @@ export class ListenerProgress {
     });
     this.#chunk = [];
     const opened = (this.#snapshot ??= this.sources.snapshots.open(latest));
-    if (!this.#hasRead(opened.readAhead)) return true;
+    if (!this.#hasRead(opened.readAhead(), shouldContinue)) return true;
     const snapshot = opened.load();
     const { id, timestamp } = snapshot;
     const steps = this.listener.onSnapshot(snapshot);
@@ -250,7 +247,7 @@ export class ListenerProgress {
 
   #takeSteps({ end, steps }: Loading, count: number, shouldContinue: () => boolean): void {
     for (let taken = 0; taken < count && shouldContinue(); taken++) {
-      if (this.#snapshot !== undefined && !this.#hasRead(this.#snapshot.readAhead)) return;
+      if (this.#snapshot !== undefined && !this.#hasRead(this.#snapshot.readAhead(), shouldContinue)) return;
       if (steps.next().done === true) return this.#loaded(end);
     }
   }

@@ -1,9 +1,17 @@
 import { crc32c } from '@milena/bytes';
-import { readTextFile, replaceFile, type PartitionLog } from '@milena/log-store';
+import {
+  awaitSteps,
+  readTextFile,
+  replaceFile,
+  unlessStale,
+  type PartitionLog,
+  type ReadSteps,
+} from '@milena/log-store';
 import { ZERO_OFFSET } from '@milena/model';
 import type { Disk, Logger } from '@milena/platform';
-import type { FetchResponse, RaftLog } from '@milena/raft';
-import { batchesOf } from '@milena/record-batch';
+import type { FetchResponse } from '@milena/raft';
+import { readBatchHeader } from '@milena/record-batch';
+import type { MetadataRaftLog } from './metadata-raft-log';
 
 /** Name of the file, next to the metadata log's segments, that stores the log id after the first batch is deleted. */
 const LOG_ID_FILE = 'log-id';
@@ -11,8 +19,10 @@ const LOG_ID_FILE = 'log-id';
 export interface LogIdOptions {
   readonly disk: Disk;
   readonly logger: Logger;
-  readonly log: Pick<PartitionLog, 'dir' | 'logStartOffset' | 'logEndOffset'>;
-  readonly read: RaftLog['read'];
+  readonly log: Pick<PartitionLog, 'dir' | 'logStartOffset' | 'logEndOffset' | 'unusable'>;
+  readonly records: MetadataRaftLog['records'];
+  /** Called when a read fails. */
+  onFatal(error: unknown): void;
 }
 
 /**
@@ -24,6 +34,7 @@ export class LogId {
   #committed: number | undefined;
   /** The timestamp of the log's first batch, which may be uncommitted. */
   #first: number | undefined;
+  #isReading = false;
   #written: Promise<void> = Promise.resolve();
 
   constructor(private readonly options: LogIdOptions) {
@@ -35,15 +46,21 @@ export class LogId {
     return this.#committed;
   }
 
-  /**
-   * Call at startup and after each change of the log. The first batch is then read during the startup, or while it is still
-   * in the write buffer.
-   */
+  /** Call at startup and after each change of the log. The first batch is then in memory, unless it came with many others. */
   logChanged(): void {
-    const { log, read } = this.options;
+    const { log, onFatal } = this.options;
     if (this.#committed !== undefined) return;
     if (log.logStartOffset > 0 || log.logEndOffset === 0) this.#first = undefined;
-    else this.#first ??= [...batchesOf(read(ZERO_OFFSET, 1))][0]?.header.maxTimestamp;
+    else if (this.#first === undefined && !this.#isReading) awaitSteps(this.#readFirst()).catch(onFatal);
+  }
+
+  *#readFirst(): ReadSteps<void> {
+    const { log, records } = this.options;
+    const isGone = (): boolean => log.logEndOffset === 0 || log.unusable !== undefined;
+    this.#isReading = true;
+    const first = yield* unlessStale(isGone, records(ZERO_OFFSET, 1));
+    this.#isReading = false;
+    this.#first = first && readBatchHeader(first).maxTimestamp;
   }
 
   /** Adds the id to a response. A new quorum reports it before its first commit, when it already serves fetches. */

@@ -1,11 +1,19 @@
 import { MalformedInput } from '@milena/bytes';
-import type { PartitionLog } from '@milena/log-store';
-import { NO_EPOCH, offset, type Offset, type OffsetAndEpoch } from '@milena/model';
+import { readAtStartup, type PartitionLog, type ReadSteps } from '@milena/log-store';
+import { invariant, NO_EPOCH, offset, OFFSET_MAX, type Offset, type OffsetAndEpoch } from '@milena/model';
 import type { RaftLog } from '@milena/raft';
 import { batchesOf, verifyCrc } from '@milena/record-batch';
 import { voterSet } from './metadata-raft-batches';
 import type { SnapshotStore } from '../snapshots/snapshot-store';
 import { UnusableMetadataLog } from './unusable-metadata-log';
+
+/** A RaftLog whose reads can also run without blocking, which they must once the node has started. */
+export interface MetadataRaftLog extends RaftLog {
+  /** Like `read`. Returns undefined if the log start offset has passed `from`. */
+  records(from: Offset, maxBytes: number): ReadSteps<Buffer | undefined>;
+  /** Like `readSnapshot`. Returns undefined if the snapshot has been deleted. */
+  snapshotChunk(id: OffsetAndEpoch, position: number, maxBytes: number): ReadSteps<Buffer | undefined>;
+}
 
 /**
  * Adapts a log-store partition log and its snapshots to the RaftLog interface. Any storage error throws. Records that
@@ -16,8 +24,22 @@ export function createMetadataRaftLog(
   log: PartitionLog,
   snapshots: SnapshotStore,
   onSnapshotRequested: (id: OffsetAndEpoch) => void = () => {},
-): RaftLog {
+): MetadataRaftLog {
+  function* records(from: Offset, maxBytes: number): ReadSteps<Buffer | undefined> {
+    const read = yield* log.read({ from, upTo: offset(OFFSET_MAX), maxBytes, minOneBatch: true });
+    if (from < log.logStartOffset) return undefined;
+    if (!read.ok) throw new UnusableMetadataLog(log.dir, `failed to read from offset ${from}: ${read.error.message}`);
+    if (!isValid(log, from, read.value.records))
+      throw new UnusableMetadataLog(log.dir, `a batch at or after offset ${from} is corrupt`);
+    return read.value.records;
+  }
+  function snapshotChunk(id: OffsetAndEpoch, position: number, maxBytes: number): ReadSteps<Buffer | undefined> {
+    if (position === 0 && snapshots.has(id)) onSnapshotRequested(id);
+    return snapshots.read(id, position, maxBytes);
+  }
   return {
+    records,
+    snapshotChunk,
     startOffset: () => log.logStartOffset,
     endOffset: () => log.logEndOffset,
     lastEpoch: () => (log.latestEpoch === NO_EPOCH ? (snapshots.latest?.epoch ?? 0) : log.latestEpoch),
@@ -28,13 +50,7 @@ export function createMetadataRaftLog(
       if (end.epoch === NO_EPOCH) return { epoch, offset: log.logStartOffset };
       return { epoch: end.epoch, offset: offset(end.endOffset) };
     },
-    read(from, maxBytes) {
-      const read = log.read({ from, upTo: log.logEndOffset, maxBytes, minOneBatch: true });
-      if (!read.ok) throw new UnusableMetadataLog(log.dir, `failed to read from offset ${from}: ${read.error.message}`);
-      if (!isValid(log, from, read.value.records))
-        throw new UnusableMetadataLog(log.dir, `a batch at or after offset ${from} is corrupt`);
-      return read.value.records;
-    },
+    read: (from, maxBytes) => present(records(from, maxBytes)),
     append(batches) {
       const appended = log.appendAsFollower(Buffer.from(batches.buffer, batches.byteOffset, batches.byteLength));
       if (!appended.ok) throw new Error(`failed to append to the metadata log: ${appended.error.message}`);
@@ -45,10 +61,7 @@ export function createMetadataRaftLog(
     latestSnapshot: () => snapshots.latest,
     oldestSnapshot: () => snapshots.oldest,
     snapshotSize: (id) => snapshots.size(id),
-    readSnapshot(id, position, maxBytes) {
-      if (position === 0) onSnapshotRequested(id);
-      return snapshots.read(id, position, maxBytes);
-    },
+    readSnapshot: (id, position, maxBytes) => present(snapshotChunk(id, position, maxBytes)),
     snapshotVoters(id) {
       const { quorum } = snapshots.loadedHead(id);
       return quorum === undefined ? undefined : voterSet(quorum.voters);
@@ -58,6 +71,12 @@ export function createMetadataRaftLog(
     appendSnapshot: (bytes) => snapshots.append(bytes),
     abandonSnapshot: () => snapshots.abandon(),
   };
+}
+
+function present(steps: ReadSteps<Buffer | undefined>): Buffer {
+  const bytes = readAtStartup(steps);
+  invariant(bytes !== undefined, 'the state machine must read only what the log and its snapshots have');
+  return bytes;
 }
 
 /**

@@ -1,11 +1,10 @@
-import type { DiskQueue } from '@milena/disk-queue';
-import type { OffsetAndEpoch } from '@milena/model';
+import { peekSteps, runSteps, unlessStale, type ReadSteps } from '@milena/log-store';
 import { ConcurrencyLimiter } from '@milena/platform';
 import type { RaftLog, RaftResponse } from '@milena/raft';
+import type { MetadataRaftLog } from '../log/metadata-raft-log';
 
 export interface ReplicaReadsOptions {
-  readonly queue: DiskQueue;
-  readonly log: RaftLog;
+  readonly log: MetadataRaftLog;
   /** Returns the epoch that this node leads; undefined if it is not the leader or has stopped. */
   leaderEpoch(): number | undefined;
   /** Called when a read fails. */
@@ -26,11 +25,10 @@ export class ReplicaReads {
 
   constructor(private readonly options: ReplicaReadsOptions) {
     const { log } = options;
-    const has = (id: OffsetAndEpoch): boolean => log.snapshotSize(id) !== undefined;
     this.log = {
       ...log,
-      read: (from, maxBytes) => this.#read(() => (from >= log.startOffset() ? log.read(from, maxBytes) : undefined)),
-      readSnapshot: (id, at, maxBytes) => this.#read(() => (has(id) ? log.readSnapshot(id, at, maxBytes) : undefined)),
+      read: (from, maxBytes) => this.#read(() => log.records(from, maxBytes)),
+      readSnapshot: (id, at, maxBytes) => this.#read(() => log.snapshotChunk(id, at, maxBytes)),
     };
   }
 
@@ -49,13 +47,12 @@ export class ReplicaReads {
       .catch(this.options.onFatal);
   }
 
-  #read(read: () => Buffer | undefined): Buffer {
-    const { queue, leaderEpoch, onFatal } = this.options;
+  #read(read: () => ReadSteps<Buffer | undefined>): Buffer {
+    const { leaderEpoch, onFatal } = this.options;
     const epoch = leaderEpoch();
     // A leader does not truncate its log, so the records are the same for as long as its epoch lasts.
-    const start = () => queue.withoutBlocking(() => (leaderEpoch() === epoch ? read() : undefined));
-    const isBusy = this.#limiter.running > 0;
-    const first = isBusy ? queue.ifCached(read) : start();
+    const start = () => runSteps(unlessStale(() => leaderEpoch() !== epoch, read()));
+    const first = this.#limiter.running > 0 ? peekSteps(read()) : start();
     if (first !== undefined && !(first instanceof Promise)) return first;
     const placeholder = Buffer.alloc(0);
     const reading = this.#limiter.run(async () => first ?? start());

@@ -5,8 +5,7 @@ import {
   type RetainedHistory,
   type Rpc,
 } from '@milena/cluster-protocol';
-import type { DiskQueue } from '@milena/disk-queue';
-import { awaitFetch, type PartitionLog } from '@milena/log-store';
+import { awaitFetch, runSteps, type PartitionLog } from '@milena/log-store';
 import { failure, offset, success, timestampMs, type Offset, type Result } from '@milena/model';
 import { DiskError, type ServiceHost } from '@milena/platform';
 import type { SnapshotStore } from '../snapshots/snapshot-store';
@@ -17,7 +16,6 @@ const READ_BYTES_MAX = 256 * 1024;
 /** The storage of a running voter. */
 export interface CommittedStorage {
   readonly nodeId: number;
-  readonly queue: DiskQueue;
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;
   readonly highWatermark: Offset;
@@ -57,14 +55,13 @@ export function serveHistory(host: ServiceHost, storage: () => CommittedStorage 
     if (from < log.logStartOffset) return notRetained(log.logStartOffset);
     return read.ok ? success(read.value.records) : read;
   });
-  serve(readHistorySnapshotRpc, async ({ id, position }, { queue, snapshots, nodeId }) => {
+  serve(readHistorySnapshotRpc, async ({ id, position }, { snapshots, nodeId }) => {
     const name = `the snapshot at offset ${id.offset}`;
     try {
-      return await queue.withoutBlocking(() =>
-        snapshots.has(id)
-          ? success({ chunk: snapshots.read(id, position, READ_BYTES_MAX), nodeId })
-          : failure('SNAPSHOT_NOT_FOUND', `controller ${nodeId} does not have ${name}; retry`),
-      );
+      const chunk = await runSteps(snapshots.read(id, position, READ_BYTES_MAX));
+      return chunk === undefined
+        ? failure('SNAPSHOT_NOT_FOUND', `controller ${nodeId} does not have ${name}; retry`)
+        : success({ chunk, nodeId });
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       return failure('KAFKA_STORAGE_ERROR', `controller ${nodeId} failed to read ${name}: ${error.code}`);

@@ -1,3 +1,4 @@
+import { readAtStartup } from '@milena/log-store';
 import { addOffset, type Offset, type OffsetAndEpoch, type TimestampMs, ZERO_OFFSET } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import type { QuorumRecovery } from '@milena/raft';
@@ -46,7 +47,7 @@ export function inspectLog(disk: Disk, logDir: string): InspectedLog {
   }
   const dir = metadataDir(logDir);
   const snapshot = snapshotIds(disk, dir).find((id) => isIntact(disk, dir, id));
-  const head = snapshot && readSnapshotHead(disk, `${dir}/${snapshotFileName(snapshot)}`, snapshot);
+  const head = snapshot && readAtStartup(readSnapshotHead(disk, `${dir}/${snapshotFileName(snapshot)}`, snapshot));
   let end = snapshot ?? EMPTY;
   let lastTimestamp = head?.timestamp;
   let corruption: string | undefined;

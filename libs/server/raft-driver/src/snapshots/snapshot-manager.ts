@@ -1,4 +1,3 @@
-import type { DiskQueue } from '@milena/disk-queue';
 import type { PartitionLog } from '@milena/log-store';
 import { failure, type OffsetAndEpoch, type Result } from '@milena/model';
 import { BackgroundTask, type Platform } from '@milena/platform';
@@ -11,7 +10,6 @@ import { verifySnapshot } from './verify-snapshot';
 
 export interface SnapshotManagerOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger' | 'meter'>;
-  readonly queue: DiskQueue;
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;
   readonly raft: Pick<Raft, 'highWatermark' | 'votersAt' | 'leadership'>;

@@ -1,4 +1,5 @@
-import { MalformedInput, unlessMalformed } from '@milena/bytes';
+import { MalformedInput } from '@milena/bytes';
+import { readAtStartup, readBytes, type ReadSteps } from '@milena/log-store';
 import type { OffsetAndEpoch, TimestampMs } from '@milena/model';
 import type { Disk, DiskFile } from '@milena/platform';
 import type { QuorumRecovery } from '@milena/raft';
@@ -46,19 +47,18 @@ export class SnapshotReader {
     this.#size = this.#file.size();
   }
 
-  /**
-   * Reads what `batches` needs up to and including its next data batch, so that it then needs no I/O. Repeatable, for
-   * `DiskQueue.withoutBlocking`.
-   */
-  readAhead(): void {
-    // `batches` reports a corrupt batch when it gets there.
-    unlessMalformed(() => {
+  /** Reads what `batches` needs up to and including its next data batch, so that it then needs no I/O. */
+  *readAhead(): ReadSteps<void> {
+    try {
       for (let at = this.#position; at < this.#size;) {
-        const { header } = this.#batchAt(at);
+        const { header } = yield* this.#batchAt(at);
         if (!header.isControl) return;
         at += header.sizeInBytes;
       }
-    });
+    } catch (error) {
+      // `batches` reports a corrupt batch when it gets there.
+      if (!(error instanceof MalformedInput)) throw error;
+    }
   }
 
   /** Reads only the first batch. Throws UnusableSnapshot. */
@@ -77,7 +77,7 @@ export class SnapshotReader {
       let expected = 0;
       let isEnded = false;
       for (this.#position = 0; this.#position < this.#size;) {
-        const view = this.#batchAt(this.#position);
+        const view = readAtStartup(this.#batchAt(this.#position));
         const { header, bytes } = view;
         if (!verifyCrc(bytes)) throw new MalformedInput(`the batch at offset ${header.baseOffset} fails its CRC`);
         if (header.baseOffset !== expected || isEnded)
@@ -106,20 +106,20 @@ export class SnapshotReader {
     this.#file.close();
   }
 
-  #batchAt(at: number): BatchView {
-    const header = readBatchHeader(this.#bytesAt(at, BATCH_HEADER_BYTES));
+  *#batchAt(at: number): ReadSteps<BatchView> {
+    const header = readBatchHeader(yield* this.#bytesAt(at, BATCH_HEADER_BYTES));
     if (at + header.sizeInBytes > this.#size)
       throw new MalformedInput(`it is truncated in the batch at position ${at}`);
-    return { header, bytes: this.#bytesAt(at, header.sizeInBytes) };
+    return { header, bytes: yield* this.#bytesAt(at, header.sizeInBytes) };
   }
 
   /** Returns `count` bytes, or as many as the file has. A new window also covers the bytes from `#position` to `at`. */
-  #bytesAt(at: number, count: number): Buffer {
+  *#bytesAt(at: number, count: number): ReadSteps<Buffer> {
     const end = Math.min(at + count, this.#size);
     const start = this.#position;
     if (start < this.#window.start || end > this.#window.start + this.#window.bytes.length) {
-      const fresh = Buffer.allocUnsafe(Math.min(this.#size - start, Math.max(end - start, WINDOW_BYTES)));
-      this.#window = { start, bytes: fresh.subarray(0, this.#file.pread(fresh, start)) };
+      const length = Math.min(this.#size - start, Math.max(end - start, WINDOW_BYTES));
+      this.#window = { start, bytes: yield* readBytes(this.#file, start, length) };
     }
     return this.#window.bytes.subarray(at - this.#window.start, end - this.#window.start);
   }
@@ -140,9 +140,14 @@ export function* snapshotBatches(
 }
 
 /** Reads only the first batch of a snapshot file. Throws UnusableSnapshot. */
-export function readSnapshotHead(disk: Disk, path: string, id: OffsetAndEpoch): SnapshotHead {
-  for (const view of snapshotBatches(disk, path, id)) return headOf(view);
-  throw new UnusableSnapshot(path, 'it is empty');
+export function* readSnapshotHead(disk: Disk, path: string, { epoch }: OffsetAndEpoch): ReadSteps<SnapshotHead> {
+  const reader = new SnapshotReader(disk, path, epoch);
+  try {
+    yield* reader.readAhead();
+    return reader.head();
+  } finally {
+    reader.close();
+  }
 }
 
 function headOf({ header, bytes }: BatchView): SnapshotHead {

@@ -1,4 +1,5 @@
 import type { DiskQueue } from '@milena/disk-queue';
+import { awaitSteps, readBytes, unlessStale, type ReadSteps } from '@milena/log-store';
 import { invariant, type Offset, type OffsetAndEpoch } from '@milena/model';
 import { TimeSlicer, type Clock, type Disk, type DiskFile, type Timers } from '@milena/platform';
 import type { QuorumRecovery } from '@milena/raft';
@@ -109,21 +110,32 @@ export class SnapshotStore {
 
   /** Returns the snapshot's size in bytes; undefined if it does not exist. */
   size(id: OffsetAndEpoch): number | undefined {
-    return this.has(id) ? this.#withFile(id, (file) => file.size()) : undefined;
+    if (!this.has(id)) return undefined;
+    const file = this.#openFile(id);
+    try {
+      return file.size();
+    } finally {
+      file.close();
+    }
   }
 
-  /** Reads a chunk of a snapshot. It blocks unless it runs in `DiskQueue.withoutBlocking`. */
-  read(id: OffsetAndEpoch, position: number, maxBytes: number): Buffer {
-    return this.#withFile(id, (file) => {
-      const bytes = Buffer.allocUnsafe(Math.min(maxBytes, Math.max(0, file.size() - position)));
-      return bytes.subarray(0, file.pread(bytes, position));
-    });
+  /** Reads a chunk of a snapshot; undefined if the snapshot is deleted first. */
+  read(id: OffsetAndEpoch, position: number, maxBytes: number): ReadSteps<Buffer | undefined> {
+    return unlessStale(() => !this.has(id), this.#readChunk(id, position, maxBytes));
+  }
+
+  *#readChunk(id: OffsetAndEpoch, position: number, maxBytes: number): ReadSteps<Buffer> {
+    const file = this.#openFile(id);
+    try {
+      return yield* readBytes(file, position, Math.min(maxBytes, Math.max(0, file.size() - position)));
+    } finally {
+      file.close();
+    }
   }
 
   /** Reads the snapshot's first batch; undefined if the snapshot is deleted first. Rejects with UnusableSnapshot. */
-  async readHead(id: OffsetAndEpoch): Promise<SnapshotHead | undefined> {
-    const { disk, queue } = this.options;
-    return queue.withoutBlocking(() => (this.has(id) ? readSnapshotHead(disk, this.pathOf(id), id) : undefined));
+  readHead(id: OffsetAndEpoch): Promise<SnapshotHead | undefined> {
+    return awaitSteps(unlessStale(() => !this.has(id), readSnapshotHead(this.options.disk, this.pathOf(id), id)));
   }
 
   /** Opens the snapshot for delivery to a listener. The caller closes it. */
@@ -259,20 +271,15 @@ export class SnapshotStore {
       const batches = reader.batches();
       do {
         if (slicer.isDue()) await slicer.pause();
-        await this.options.queue.withoutBlocking(() => reader.readAhead());
+        await awaitSteps(reader.readAhead());
       } while (batches.next().done !== true);
     } finally {
       reader.close();
     }
   }
 
-  #withFile<T>(id: OffsetAndEpoch, use: (file: DiskFile) => T): T {
-    const file = this.options.disk.open(this.pathOf(id), { readOnly: true });
-    try {
-      return use(file);
-    } finally {
-      file.close();
-    }
+  #openFile(id: OffsetAndEpoch): DiskFile {
+    return this.options.disk.open(this.pathOf(id), { readOnly: true });
   }
 }
 

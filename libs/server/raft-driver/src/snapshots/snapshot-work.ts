@@ -1,10 +1,9 @@
-import type { DiskQueue } from '@milena/disk-queue';
-import type { PartitionLog } from '@milena/log-store';
-import { addOffset, failure, type OffsetAndEpoch, type Result, success, type TimestampMs } from '@milena/model';
-import { type Clock, DiskError, type Logger } from '@milena/platform';
-import { checkNewSnapshot, type RaftLog, type Raft } from '@milena/raft';
+import { runSteps, unlessStale, type PartitionLog, type ReadSteps } from '@milena/log-store';
+import { addOffset, failure, invariant, type OffsetAndEpoch, type Result, success } from '@milena/model';
+import { DiskError, type Logger } from '@milena/platform';
+import { checkNewSnapshot, type Raft } from '@milena/raft';
 import { readBatchHeader } from '@milena/record-batch';
-import { createMetadataRaftBatches, voterEntry } from '../log/metadata-raft-batches';
+import { voterEntry } from '../log/metadata-raft-batches';
 import { createMetadataRaftLog } from '../log/metadata-raft-log';
 import type { SnapshotHead } from './snapshot-reader';
 import type { SnapshotStore } from './snapshot-store';
@@ -42,12 +41,16 @@ export async function installSnapshot(
   return true;
 }
 
+const ABANDONED = failure(
+  'OPERATION_NOT_ATTEMPTED',
+  'this node is stopping, or a snapshot from the leader superseded this one',
+);
+
 interface SnapshotSource {
-  readonly queue: DiskQueue;
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;
   readonly raft: Pick<Raft, 'highWatermark' | 'votersAt'>;
-  readonly platform: { readonly clock: Clock; readonly logger: Logger };
+  readonly platform: { readonly logger: Logger };
 }
 
 /** Implements MetadataLog.createSnapshot. The caller ensures that no other snapshot is being written. */
@@ -61,19 +64,14 @@ export async function makeSnapshot(
     onFatal(error: unknown): void;
   },
 ): Promise<Result<void>> {
-  const { queue, log, snapshots, platform } = on;
+  const { log, snapshots, platform } = on;
   const { id, records, shouldContinue, shouldWait, onFatal } = wanted;
-  const head = await queue.withoutBlocking(() => newHead(on, id));
+  const head = (await runSteps(unlessStale(() => !shouldContinue(), newHead(on, id)))) ?? ABANDONED;
   if (!head.ok) return head;
   const snapshot = { id, records, head: head.value };
   const isNewest = (): boolean => shouldContinue() && (snapshots.latest?.offset ?? 0) < id.offset;
   try {
-    if (!(await snapshots.make(snapshot, { shouldContinue: isNewest, shouldWait }))) {
-      return failure(
-        'OPERATION_NOT_ATTEMPTED',
-        'this node is stopping, or a snapshot from the leader superseded this one',
-      );
-    }
+    if (!(await snapshots.make(snapshot, { shouldContinue: isNewest, shouldWait }))) return ABANDONED;
   } catch (error) {
     if (error instanceof DiskError) {
       platform.logger.error('failed to write metadata snapshot file; continuing without this snapshot', {
@@ -98,20 +96,19 @@ export async function makeSnapshot(
 }
 
 /** Validates the id of a new snapshot against the log, and returns the content of its first batch. */
-function newHead({ log, snapshots, raft, platform }: SnapshotSource, id: OffsetAndEpoch): Result<SnapshotHead> {
+function* newHead({ log, snapshots, raft }: SnapshotSource, id: OffsetAndEpoch): ReadSteps<Result<SnapshotHead>> {
   const raftLog = createMetadataRaftLog(log, snapshots);
-  const batches = createMetadataRaftBatches(platform.clock);
-  const checked = checkNewSnapshot({ log: raftLog, batches, highWatermark: raft.highWatermark }, id);
+  const isInLog = id.offset > log.logStartOffset && id.offset <= (raft.highWatermark ?? 0);
+  const records = isInLog ? yield* raftLog.records(addOffset(id.offset, -1), 1) : undefined;
+  const last = records && readBatchHeader(records);
+  const replica = { log: raftLog, highWatermark: raft.highWatermark };
+  const checked = checkNewSnapshot(replica, id, last?.nextOffset === id.offset);
   if (!checked.ok) return checked;
+  invariant(last !== undefined, 'a valid snapshot must end with a batch of the log', { id });
   const written = raft.votersAt(id.offset);
   const quorum =
     written === undefined
       ? undefined
       : { kraftVersion: written.kraftVersion, voters: written.voters.voters.map(voterEntry) };
-  return success({ timestamp: timestampBefore(raftLog, id), quorum, recoveries: snapshots.recoveries });
-}
-
-/** Returns the append time of the snapshot's last record. */
-function timestampBefore(log: RaftLog, { offset }: OffsetAndEpoch): TimestampMs {
-  return readBatchHeader(log.read(addOffset(offset, -1), 1)).maxTimestamp;
+  return success({ timestamp: last.maxTimestamp, quorum, recoveries: snapshots.recoveries });
 }

@@ -32,6 +32,11 @@ function controlReads(disk: MemoryDisk) {
         reads.synchronous += 1;
         return file.pread(target, position);
       },
+      // The oldest records have left the memory.
+      peek: (target, position) =>
+        reads.stalled !== undefined && position === 0 && path.endsWith('.log')
+          ? undefined
+          : file.peek(target, position),
       async read(target, position) {
         if (reads.stalled !== undefined && path.includes(reads.stalled))
           await new Promise<void>((resolve) => waiting.push(resolve));

@@ -1,3 +1,4 @@
+import { readAtStartup } from '@milena/log-store';
 import { ByteReader, ByteWriter } from '@milena/bytes';
 import { NO_EPOCH } from '@milena/model';
 import { BATCH_HEADER_BYTES, batchesOf, replaceRecords, walkRecords } from '@milena/record-batch';
@@ -29,7 +30,9 @@ function batchOf(at: number, records: readonly (readonly [key: string, timestamp
 /** Returns the exact timestamps of the first batch of a replica: those of its records, and then the largest. */
 function storedTimestamps(topic: MirroredTopic, brokerId: number): readonly bigint[] {
   const { log } = replicaOn(topic, brokerId);
-  const read = log.read({ from: log.logStartOffset, upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true });
+  const read = readAtStartup(
+    log.read({ from: log.logStartOffset, upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true }),
+  );
   const { header, bytes } = [...batchesOf(read.ok ? read.value.records : Buffer.alloc(0))][0]!;
   const records = bytes.subarray(BATCH_HEADER_BYTES);
   const timestamps: bigint[] = [];

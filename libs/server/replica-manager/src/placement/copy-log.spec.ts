@@ -1,4 +1,4 @@
-import { DEFAULT_LOG_CONFIG, openPartitionLog, type PartitionLog } from '@milena/log-store';
+import { DEFAULT_LOG_CONFIG, openPartitionLog, readAtStartup, type PartitionLog } from '@milena/log-store';
 import { offset, timestampMs, ZERO_OFFSET } from '@milena/model';
 import { silentLogger } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
@@ -33,7 +33,7 @@ function append(log: PartitionLog, values: string, epoch: number): void {
 function contents(log: PartitionLog): Buffer {
   const parts: Buffer[] = [];
   for (let from = log.logStartOffset; from < log.logEndOffset;) {
-    const read = log.read({ from, upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true });
+    const read = readAtStartup(log.read({ from, upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true }));
     if (!read.ok) throw new Error(read.error.message);
     parts.push(read.value.records);
     from = read.value.nextOffset;

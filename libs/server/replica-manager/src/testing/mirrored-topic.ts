@@ -1,3 +1,4 @@
+import { readAtStartup } from '@milena/log-store';
 import {
   INITIAL_MIRROR_PARTITION,
   type MetadataRecord,
@@ -147,7 +148,7 @@ export class MirroredTopic extends TieredFixture {
     const { log } = replicaOn(this, brokerId);
     const found: string[] = [];
     for (let from = log.logStartOffset; from < log.logEndOffset;) {
-      const read = log.read({ from, upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true });
+      const read = readAtStartup(log.read({ from, upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true }));
       if (!read.ok || read.value.records.length === 0) throw new Error(`no batch follows offset ${from}`);
       for (const { header } of batchesOf(read.value.records))
         found.push(`${header.baseOffset}@${header.partitionLeaderEpoch}${header.isControl ? '!' : ''}`);

@@ -51,6 +51,8 @@ export class PartitionTiering {
   #deletesAgain = false;
   readonly #loggedErrors = new Set<string>();
   #isClosed = false;
+  /** The read for which `apply` has last waited. */
+  #comparing: Promise<void> | undefined;
 
   constructor(
     private readonly replica: LocalReplica,
@@ -219,6 +221,8 @@ export class PartitionTiering {
     const droppedEnd = maxOffset(logStartOffset, this.committed?.endOffset ?? ZERO_OFFSET);
     if (remoteLog === undefined && droppedEnd < localLogStartOffset) return this.#warnOfLostCommits();
     if (remoteLog === undefined && replica.settings.tiering !== undefined) return;
+    const comparing = remoteLog && log.tiering.prepareComparison(remoteLog);
+    if (comparing !== undefined) return this.#applyAfter(comparing);
     const applied = replica.onLog(() =>
       remoteLog === undefined ? success(log.tiering.disable()) : this.#adopt(remoteLog),
     );
@@ -229,6 +233,14 @@ export class PartitionTiering {
     this.#warnIfUnreachable(remoteLog);
     this.recover();
     void this.deleteUploadedSegments();
+  }
+
+  #applyAfter(comparing: Promise<void>): void {
+    // A replica that was elected meanwhile waits in its recovery.
+    this.recover();
+    if (this.#comparing === comparing) return;
+    this.#comparing = comparing;
+    void comparing.then(() => this.apply());
   }
 
   #adopt(remote: RemoteLogState): Result<unknown> {

@@ -536,7 +536,10 @@ describe('after an unclean election', () => {
     await brokers.elect(2);
     const replica = replicaOn(brokers, 2);
     expect([replica.log.logEndOffset, replica.readableEnd('committed')]).toEqual([2, 2]);
-    expect(replica.log.abortedTransactions(offset(0), offset(2))).toHaveLength(outcome === 'abort' ? 1 : 0);
+    expect(await replica.log.abortedTransactionsAsync(offset(0), offset(2))).toHaveProperty(
+      'value.length',
+      outcome === 'abort' ? 1 : 0,
+    );
   });
 
   it('a restarted replica reports a less complete log than one with more records', async () => {

@@ -155,6 +155,9 @@ export class RemoteRecovery {
     const mayHaveLastCopy = this.#mustRestart(remote) && (await this.#mayHaveLastCopy(remote));
     const current = this.#pending();
     if (current === undefined) return success(undefined);
+    // A restart discards records, so the disagreement must be known.
+    const comparing = this.replica.log.tiering.prepareComparison(remote);
+    if (comparing !== undefined) return comparing.then(() => success(undefined));
     // A follower may start at an earlier remote end, or frequent commits could keep it from ever starting.
     const isStillRemote = current.startOffset < point.endOffset && point.endOffset <= current.endOffset;
     if (current !== remote && !isStillRemote) return success(undefined);

@@ -1,6 +1,6 @@
 import type { LogAppend, LogDirectory, LogFetch, PartitionLog } from '@milena/log-store';
 import { failure, minOffset, success, timestampMs } from '@milena/model';
-import { readBatchHeader } from '@milena/record-batch';
+import { readBatchHeader, readTransactionMarker } from '@milena/record-batch';
 import { withMethods } from '../../with-methods';
 import type { PortBug } from './planted-ports';
 
@@ -57,17 +57,19 @@ function rememberingOneBatch(log: PartitionLog): Partial<PartitionLog> {
 }
 
 function rememberingAborted(log: PartitionLog): Partial<PartitionLog> {
-  const bySequence = new Map<string, LogAppend>();
-  const isAborted = ({ firstOffset }: LogAppend): boolean =>
-    log.abortedTransactions(firstOffset, log.logEndOffset).some((aborted) => aborted.firstOffset === firstOffset);
+  const open = new Map<number, Map<number, LogAppend>>();
+  const aborted = new Map<string, LogAppend>();
   return {
     appendAsLeader(batches, leaderEpoch) {
-      const { producerId, baseSequence } = readBatchHeader(batches);
-      const key = `${producerId}/${baseSequence}`;
-      const former = bySequence.get(key);
-      if (former !== undefined && isAborted(former)) return success({ ...former, isDuplicate: true });
+      const { producerId, baseSequence, isControl } = readBatchHeader(batches);
+      const former = isControl ? undefined : aborted.get(`${producerId}/${baseSequence}`);
+      if (former !== undefined) return success({ ...former, isDuplicate: true });
       const appended = log.appendAsLeader(batches, leaderEpoch);
-      if (appended.ok) bySequence.set(key, appended.value);
+      if (!appended.ok) return appended;
+      const own = open.get(producerId) ?? new Map<number, LogAppend>();
+      if (!isControl) open.set(producerId, own.set(baseSequence, appended.value));
+      else if (open.delete(producerId) && readTransactionMarker(batches)?.outcome === 'abort')
+        for (const [sequence, each] of own) aborted.set(`${producerId}/${sequence}`, each);
       return appended;
     },
   };

@@ -1,3 +1,4 @@
+import { readAtStartup } from '@milena/log-store';
 import { fetch, listOffsets, metadata, type ResponseOf } from '@milena/kafka-protocol';
 import type { MetadataRecord, MirrorLinkSettings } from '@milena/metadata';
 import { errorCode } from '@milena/model';
@@ -47,7 +48,9 @@ type Started = Awaited<ReturnType<typeof start>>;
 
 function logBytes(cluster: Parameters<typeof replicaOn>[0], brokerId: number): string {
   const { log } = replicaOn(cluster, brokerId);
-  const read = log.read({ from: log.logStartOffset, upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true });
+  const read = readAtStartup(
+    log.read({ from: log.logStartOffset, upTo: log.logEndOffset, maxBytes: 1 << 20, minOneBatch: true }),
+  );
   return read.ok ? read.value.records.toString('hex') : read.error.code;
 }
 
