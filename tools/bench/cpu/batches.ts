@@ -37,18 +37,24 @@ export async function encodeBatches({
   compression,
   recordsPerBatch,
   eventsPerRecord,
+  isTransactional = false,
+  searches,
 }: BatchShape): Promise<{ batches: Buffer[]; valueBytes: number }> {
   const random = seededRandom(1);
   const compressor = createNodeCompressor(NATIVE_CODECS);
   const batches = [];
   let valueBytes = 0;
   while (batches.length < DISTINCT_BATCHES) {
-    const records = Array.from({ length: recordsPerBatch }, () => record(random, eventsPerRecord));
+    const records = Array.from({ length: recordsPerBatch }, (_, index) => ({
+      ...record(random, eventsPerRecord),
+      timestamp: model.timestampMs(searches ? index : 0),
+    }));
     for (const { value } of records) valueBytes += value.length;
     const plain = recordBatch.encodeBatch({
       baseOffset: model.ZERO_OFFSET,
       partitionLeaderEpoch: -1,
       timestamp: model.timestampMs(0),
+      isTransactional,
       records,
     });
     const compress = (codec: Exclude<typeof compression, 'none'>) =>
@@ -72,8 +78,9 @@ export function stampForSending(
   sequence: number,
   timestampMs: number,
 ) {
+  const spanMs = batch.readBigInt64BE(BATCH_FIELD.maxTimestamp) - batch.readBigInt64BE(BATCH_FIELD.baseTimestamp);
   batch.writeBigInt64BE(BigInt(timestampMs), BATCH_FIELD.baseTimestamp);
-  batch.writeBigInt64BE(BigInt(timestampMs), BATCH_FIELD.maxTimestamp);
+  batch.writeBigInt64BE(BigInt(timestampMs) + spanMs, BATCH_FIELD.maxTimestamp);
   batch.writeBigInt64BE(BigInt(producerId), BATCH_FIELD.producerId);
   batch.writeInt16BE(producerEpoch, BATCH_FIELD.producerEpoch);
   batch.writeInt32BE(sequence, BATCH_FIELD.baseSequence);

@@ -15,6 +15,8 @@ const VERSIONS: Record<string, number> = {
   CreateTopics: 7,
   DeleteTopics: 5,
   InitProducerId: 4,
+  FindCoordinator: 4,
+  EndTxn: 5,
 };
 
 /** Encodes a request with its size prefix. */

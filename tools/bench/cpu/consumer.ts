@@ -34,7 +34,7 @@ export interface OffsetRange {
 }
 
 /** Returns a function that reads all `partitions` from one offset until it has reached another. */
-export function createConsumer({ connection, topicId, partitions }: LedPartitions) {
+export function createConsumer({ connection, topicId, partitions }: LedPartitions, isolationLevel = 0) {
   const session = { sessionId: 0, sessionEpoch: 0 };
   return async function consume({ from, to }: OffsetRange) {
     const positions = new Map(partitions.map((partition) => [partition, from]));
@@ -61,7 +61,8 @@ export function createConsumer({ connection, topicId, partitions }: LedPartition
         partitionMaxBytes: PARTITION_BYTES_MAX,
       }));
       const topics = wanted.length === 0 ? [] : [{ topicId, partitions: wanted }];
-      await connection.send(protocol.fetch, encodeRequest(protocol.fetch, { ...LIMITS, ...session, topics }), read);
+      const request = encodeRequest(protocol.fetch, { ...LIMITS, ...session, isolationLevel, topics });
+      await connection.send(protocol.fetch, request, read);
     }
   };
 }

@@ -19,8 +19,10 @@ const ofSetup = (...setups: string[]) =>
 const compared = ofSetup('one node', 'three nodes');
 const share = (parts: number[], totals: number[]) => `${Math.round(100 * median(pairedRatios(parts, totals)))} %`;
 
+const measured = (workloads: Workload[], results: Results) => workloads.filter(({ name }) => name in results);
+
 function againstKafka(workloads: Workload[], results: Results) {
-  const rows = workloads.map(({ name, title }) => {
+  const rows = measured(workloads, results).map(({ name, title }) => {
     const { total, compiler } = results[name]!;
     const compiling = share(compiler![kafka]!, total![kafka]!);
     return [title, cell(total![kafka]!), cell(total![milena]!), verdictCell(title, total!), compiling];
@@ -44,7 +46,7 @@ function severalBrokers(results: Results) {
 }
 
 function ceilings(results: Results) {
-  const rows = compared.map(({ name, title }) => {
+  const rows = measured(compared, results).map(({ name, title }) => {
     const { main } = results[name]!;
     const megabytesPerSecond = Number((1000 / median(main![milena]!)).toPrecision(2));
     return [title, cell(main![milena]!), shown(megabytesPerSecond)];

@@ -1,7 +1,8 @@
 // An idempotent producer's traffic to one broker: a cycle of requests that are encoded once.
 import { setTimeout as delay } from 'node:timers/promises';
-import { expect } from '../../conformance/harness/process.ts';
+import { expect, until } from '../../conformance/harness/process.ts';
 import { stampForSending, type ProducerIdentity } from './batches.ts';
+import type { Client } from './clusters.ts';
 import { encodeRequest } from './connection.ts';
 import type { LedPartitions } from './consumer.ts';
 import { protocol } from './product-code.ts';
@@ -25,6 +26,17 @@ export interface ProduceOptions {
   phase?: number;
   /** If given, only one request is in flight, and the milliseconds until each response are appended. */
   latenciesMs?: number[] | undefined;
+}
+
+/** Returns a successful response to InitProducerId. */
+export async function initProducer(client: Client, transactionalId: string | null = null) {
+  const connection = await client.connect();
+  const identity = await until('a producer ID', 60_000, async () => {
+    const response = await connection.call(protocol.initProducerId, { transactionalId, transactionTimeoutMs: 60_000 });
+    return response.errorCode === 0 && response;
+  });
+  connection.close();
+  return identity;
 }
 
 /** Encodes a Produce request. `parts` has a view of each partition's batch within the frame. */

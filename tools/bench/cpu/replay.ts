@@ -1,11 +1,11 @@
 // Replays the rounds of one workload against one cluster.
 import { setTimeout as delay } from 'node:timers/promises';
-import { expect, until } from '../../conformance/harness/process.ts';
+import { expect } from '../../conformance/harness/process.ts';
 import { encodeBatches } from './batches.ts';
 import type { Client } from './clusters.ts';
 import { createConsumer, type LedPartitions, type OffsetRange } from './consumer.ts';
-import { createProducer, type ProduceOptions } from './producer.ts';
-import { protocol } from './product-code.ts';
+import { prepareTimestamps, prepareTransactions } from './prepared-logs.ts';
+import { createProducer, initProducer, type ProduceOptions } from './producer.ts';
 import { createAssignedTopic } from './topic.ts';
 import { PRODUCERS, type Workload } from './workloads.ts';
 
@@ -39,7 +39,7 @@ async function openTopic(client: Client, name: string, workload: Workload, batch
   }
   const consumers: ReturnType<typeof createConsumer>[] = [];
   for (let count = 0; count < (workload.catchUps ? 1 : workload.consumers); count += 1)
-    consumers.push(...(await toEachLeader(createConsumer)));
+    consumers.push(...(await toEachLeader((led) => createConsumer(led))));
   const read = (range: OffsetRange) => Promise.all(consumers.map((consume) => consume(range)));
   let endOffset = 0;
 
@@ -56,19 +56,8 @@ async function openTopic(client: Client, name: string, workload: Workload, batch
   return { ...topic, write, read };
 }
 
-/** Returns a successful response to InitProducerId. */
-export async function initProducer(client: Client) {
-  const connection = await client.connect();
-  const identity = await until('a producer ID', 60_000, async () => {
-    const response = await connection.call(protocol.initProducerId, { transactionalId: null, transactionTimeoutMs: 0 });
-    return response.errorCode === 0 && response;
-  });
-  connection.close();
-  return identity;
-}
-
 export interface Replay {
-  /** Uncompressed record values that a round produces, or that it reads when catching up. */
+  /** Uncompressed record values that a round produces, or that it reads or searches. */
   valueBytes: number;
   /** What a round adds to the logs of all replicas. */
   storedBytes: number;
@@ -83,7 +72,22 @@ export interface Replay {
   verify: () => Promise<void>;
 }
 
+async function replayOfPreparedLog(client: Client, workload: Workload): Promise<Replay> {
+  const { batches, valueBytes } = await encodeBatches(workload);
+  const prepare = workload.isTransactional ? prepareTransactions : prepareTimestamps;
+  const { batchCount, read } = await prepare(client, workload, batches);
+  return {
+    valueBytes: batchCount * valueBytes,
+    storedBytes: 0,
+    latenciesMs: undefined,
+    prepare: () => Promise.resolve(read),
+    // A round checks its responses itself.
+    verify: () => Promise.resolve(),
+  };
+}
+
 export async function createReplay(client: Client, workload: Workload): Promise<Replay> {
+  if (workload.isTransactional || workload.searches) return replayOfPreparedLog(client, workload);
   const { name, passes, partitions, brokers, catchUps, batchesPerRequest, batchesPerSecond = Infinity } = workload;
   const { batches, valueBytes } = await encodeBatches(workload);
   const batchCount = producerCount(workload) * passes * partitions;

@@ -30,6 +30,10 @@ export interface Workload {
   batchesPerSecond?: number;
   /** If set, the records are written only once, and a round reads them this many times. */
   catchUps?: number;
+  /** If set, `passes` counts transactions, a third of which are aborted, and the consumer is `read_committed`. */
+  isTransactional?: boolean;
+  /** If set, the records are written only once, and a round has this many ListOffsets requests by time per client. */
+  searches?: number;
   /** If set, one producer has one request in flight to each broker, and the report includes the median latency. */
   measuresLatency?: boolean;
   /** The workload whose CPU time the report divides this one's by. */
@@ -37,7 +41,10 @@ export interface Workload {
 }
 
 /** What determines the batches and the requests of a producer. */
-export type BatchShape = Pick<Workload, 'compression' | 'eventsPerRecord' | 'recordsPerBatch' | 'batchesPerRequest'>;
+export type BatchShape = Pick<
+  Workload,
+  'compression' | 'eventsPerRecord' | 'recordsPerBatch' | 'batchesPerRequest' | 'isTransactional' | 'searches'
+>;
 
 /** Each producer has a connection to every broker. */
 export const PRODUCERS = 4;
@@ -110,6 +117,18 @@ export const WORKLOADS = [
     batchesPerRequest: 6,
     passes: 1000,
     catchUps: 4,
+  }),
+  workload('read-committed', '`read_committed` consumer, a third of the transactions aborted', {
+    ...batchesOf16KiB,
+    isTransactional: true,
+    passes: 60,
+    catchUps: 4,
+  }),
+  workload('list-offsets', 'ListOffsets by time, lz4, 16 KiB batches', {
+    ...batchesOf16KiB,
+    compression: 'lz4',
+    passes: 1000,
+    searches: 50,
   }),
   workload('replicated-large', 'three replicas, TLS, uncompressed, 256 KiB batches', {
     ...threeNodes,

@@ -3,9 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from '../../conformance/harness/process.ts';
 import { encodeBatches } from '../cpu/batches.ts';
 import type { Client } from '../cpu/clusters.ts';
-import { createProducer } from '../cpu/producer.ts';
+import { createProducer, initProducer } from '../cpu/producer.ts';
 import { protocol } from '../cpu/product-code.ts';
-import { initProducer } from '../cpu/replay.ts';
 import { createAssignedTopic } from '../cpu/topic.ts';
 import type { BatchShape } from '../cpu/workloads.ts';
 
