@@ -145,12 +145,12 @@ export class BrokerReplicas implements ReplicaManager {
     this.logs = createReplicaLogs(this.#hosted);
     const topicExists = (topic: string): boolean => image().topicByName(topic) !== undefined;
     this.throughput = new ThroughputSampler({ clock, timers, meter, traffic: this.#traffic, topicExists });
-    this.#queries = new PartitionQueries(this.#hosted, { clock, compressor, remoteReads });
+    this.#decompression = new ProduceDecompression(meter, withoutDynamicConfigs(server));
+    this.#queries = new PartitionQueries(this.#hosted, { clock, compressor, inline: this.#decompression, remoteReads });
     this.#pendingAcks = new ProducePurgatory(platform, limits.pendingProduceMax);
     this.#handedOverAcks = this.#createHandedOverAcks();
     const isAlive = (brokerId: number): boolean => image().broker(brokerId)?.fenced === false;
     this.#pendingDeletions = new DeleteRecordsPurgatory({ clock, timers, hosted: this.#hosted, isAlive });
-    this.#decompression = new ProduceDecompression(meter, withoutDynamicConfigs(server));
     this.#consumerFetches = {
       uncommitted: new Purgatory(platform, limits.parkedFetchMax),
       committed: new Purgatory(platform, limits.parkedFetchMax),

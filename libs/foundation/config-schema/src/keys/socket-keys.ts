@@ -64,7 +64,7 @@ export const SOCKET_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Time in milliseconds per turn of the event loop for which the broker decompresses produced batches on the event loop, where it costs the least CPU. Further batches go to the thread pool, except those of at most 16 KiB, for which a thread costs more than the work. 0 sends all larger batches to the thread pool.',
+    doc: 'Time in milliseconds per turn of the event loop for which the broker decompresses produced batches, and those that ListOffsets searches, on the event loop, where it costs the least CPU. Further batches go to the thread pool, except those of at most 16 KiB, for which a thread costs more than the work. 0 sends all larger batches to the thread pool.',
     differs: 'Not a Kafka config.',
   },
   'quota.window.num': {

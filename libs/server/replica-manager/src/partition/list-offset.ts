@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { addOffset, hasRemoteRecords, timestampMs, type ErrorName, type Offset, type Result } from '@milena/model';
 import type { TimestampedOffset } from '@milena/log-store';
-import type { Compressor } from '@milena/platform';
+import type { Compressor, InlineDecompression } from '@milena/platform';
 import { findRecord, readBatchHeader, type RecordOffsetAndTimestamp } from '@milena/record-batch';
 import type { OffsetQueryResult, OffsetQuery } from './offset-query';
 import { openStoredRecords } from './open-records';
@@ -21,6 +21,7 @@ const BOUNDARIES = {
 
 interface SearchContext {
   readonly compressor: Compressor;
+  readonly inline: InlineDecompression;
   /** The monotonic time until which a search waits for the object store. */
   readonly deadlineMs: number;
 }
@@ -87,7 +88,9 @@ async function searchCompressedBatches(
     const { compressedBatch } = found;
     if (compressedBatch === undefined) return { ok: true, value: found };
     const header = readBatchHeader(compressedBatch);
-    const records = await openStoredRecords({ header, bytes: compressedBatch }, context.compressor);
+    const opened = openStoredRecords({ header, bytes: compressedBatch }, context.compressor, context.inline);
+    // A synchronous result is only borrowed, and an `await` would let another decompression overwrite it.
+    const records = opened instanceof Promise ? await opened : opened;
     if (!records.ok) return { ok: true, value: found };
     const wanted = spec === 'max-timestamp' ? header.maxTimestamp : spec;
     const { logStartOffset } = partition.log;

@@ -38,6 +38,7 @@ export function openRecords(
 export function openStoredRecords(
   { header: { compression }, bytes }: BatchView,
   compressor: Compressor,
+  inline?: InlineDecompression,
 ): Result<Buffer> | Promise<Result<Buffer>> {
-  return openRecords(bytes, { compressor, compression, recordsBytesMax: STORED_RECORDS_BYTES_MAX });
+  return openRecords(bytes, { compressor, compression, recordsBytesMax: STORED_RECORDS_BYTES_MAX, inline });
 }

@@ -1,6 +1,6 @@
 import { errorInfo, failure, NO_EPOCH, success, topicPartitionName, type ErrorName, type Result } from '@milena/model';
 import type { TopicPartition } from '@milena/model';
-import type { Platform } from '@milena/platform';
+import type { InlineDecompression, Platform } from '@milena/platform';
 import type { ProducerEntry } from '@milena/replication';
 import type { RemoteReads } from '../tiering/remote-reads';
 import { deleteRecords } from './delete-records';
@@ -15,6 +15,7 @@ export class PartitionQueries {
   constructor(
     private readonly hosted: HostedPartitions,
     private readonly options: Pick<Platform, 'clock' | 'compressor'> & {
+      readonly inline: InlineDecompression;
       readonly remoteReads: RemoteReads | undefined;
     },
   ) {}
@@ -38,7 +39,7 @@ export class PartitionQueries {
     queries: readonly OffsetQuery[],
     respond: (responses: readonly OffsetQueryResult[]) => void,
   ): Promise<void> {
-    const { clock, compressor, remoteReads } = this.options;
+    const { clock, compressor, inline, remoteReads } = this.options;
     const startMs = clock.monotonicMs();
     const responses: (OffsetQueryResult | Promise<OffsetQueryResult>)[] = [];
     for (const query of queries) {
@@ -49,7 +50,7 @@ export class PartitionQueries {
       }
       const { log } = lookup.partition;
       const deadlineMs = query.deadlineMs ?? startMs + (remoteReads?.lookupTimeoutMs() ?? 0);
-      const response = listOffset(lookup.partition, query, { compressor, deadlineMs });
+      const response = listOffset(lookup.partition, query, { compressor, inline, deadlineMs });
       const isLocal = log.logStartOffset >= log.localLogStartOffset;
       responses.push(response instanceof Promise && isLocal ? await response : response);
     }
