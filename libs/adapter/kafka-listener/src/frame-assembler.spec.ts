@@ -1,3 +1,4 @@
+import { holdBuffer, LARGE_BYTES } from '@milena/bytes';
 import { BadFrameSize, FrameAssembler } from './frame-assembler';
 import { FrameBufferPool } from './frame-buffer-pool';
 
@@ -40,6 +41,32 @@ describe('FrameAssembler', () => {
     expect(collect(new FrameAssembler(buffers, 10_000_000), chunks)).toEqual([body, 'next']);
   });
 
+  it('needs little more than the size of a large frame, whose handler can keep it without a copy', () => {
+    const size = 2 * LARGE_BYTES;
+    const buffers = new FrameBufferPool();
+    const lend = buffers.lend.bind(buffers);
+    let peakBytes = 0;
+    buffers.lend = (bytes) => {
+      const buffer = lend(bytes);
+      peakBytes = Math.max(peakBytes, buffers.lentBytes);
+      return buffer;
+    };
+    const assembler = new FrameAssembler(buffers, size);
+    const piece = Buffer.alloc(256 * 1024, 'x');
+    let held: Buffer | undefined;
+    const prefix = Buffer.alloc(4);
+    prefix.writeInt32BE(size);
+    for (const chunk of [prefix, ...Array<Buffer>(size / piece.length).fill(piece)]) {
+      assembler.push(chunk, ({ bytes, buffer }) => {
+        held = holdBuffer(bytes);
+        buffers.recycle(buffer);
+        return true;
+      });
+    }
+    expect(peakBytes).toBeLessThanOrEqual(size + size / 8);
+    expect(held?.equals(Buffer.alloc(size, 'x'))).toBe(true);
+  });
+
   it('returns the bytes consumed when the callback stops it, and resumes from there', () => {
     const assembler = new FrameAssembler(new FrameBufferPool(), 10_000);
     const consumed = assembler.push(stream, () => false);
@@ -65,14 +92,14 @@ describe('FrameAssembler', () => {
     assembler.abandon();
   });
 
-  it('allocates at most about twice the bytes received of a frame that declares a huge size', () => {
+  it('allocates at most eight times the bytes received of a frame that declares a huge size', () => {
     const buffers = new FrameBufferPool();
     const assembler = new FrameAssembler(buffers, 100 * 1024 * 1024);
     const prefix = Buffer.alloc(4);
     prefix.writeInt32BE(100 * 1024 * 1024);
     assembler.push(prefix, () => true);
     assembler.push(Buffer.alloc(3 * 1024 * 1024), () => true);
-    expect(buffers.lentBytes).toBeLessThanOrEqual(6 * 1024 * 1024);
+    expect(buffers.lentBytes).toBeLessThanOrEqual(24 * 1024 * 1024);
     assembler.abandon();
     expect(buffers.lentBytes).toBe(0);
   });

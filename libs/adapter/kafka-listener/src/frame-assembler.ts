@@ -1,5 +1,5 @@
 import type { FrameBufferPool } from './frame-buffer-pool';
-import { FrameChunks } from './frame-chunks';
+import { PartialFrame } from './partial-frame';
 import type { PartialRequest } from './partial-request-tracker';
 
 /** A complete request without its size prefix. `bytes` is valid until `buffer` is returned to the pool. */
@@ -24,9 +24,8 @@ export class BadFrameSize extends Error {
 export class FrameAssembler {
   readonly #prefix = Buffer.alloc(4);
   #prefixBytes = 0;
-  #size = -1;
   /** The bytes received so far of the current frame, once its size is known. */
-  #pieces: FrameChunks | undefined;
+  #frame: PartialFrame | undefined;
 
   constructor(
     readonly buffers: FrameBufferPool,
@@ -41,9 +40,9 @@ export class FrameAssembler {
   /** The progress of the partly received frame; undefined between frames. */
   get partial(): PartialRequest | undefined {
     if (!this.midFrame) return undefined;
-    const pieces = this.#pieces;
-    if (pieces === undefined) return { heldBytes: 0, missingBytes: 0 };
-    return { heldBytes: pieces.heldBytes, missingBytes: this.#size - pieces.filled };
+    const frame = this.#frame;
+    if (frame === undefined) return { heldBytes: 0, missingBytes: 0 };
+    return { heldBytes: frame.buffer?.length ?? 0, missingBytes: frame.size - frame.filled };
   }
 
   /**
@@ -54,18 +53,21 @@ export class FrameAssembler {
   push(chunk: Buffer, onFrame: (frame: AssembledFrame) => boolean): number {
     let at = 0;
     while (at < chunk.length) {
-      if (this.#pieces === undefined) at += this.#takePrefix(chunk, at);
-      const pieces = this.#pieces;
-      if (pieces === undefined) break;
-      at += pieces.add(chunk, at);
-      if (pieces.filled === this.#size && !onFrame(this.#takeFrame(pieces))) break;
+      if (this.#frame === undefined) at += this.#takePrefix(chunk, at);
+      const frame = this.#frame;
+      if (frame === undefined) break;
+      at += frame.add(chunk, at);
+      const { buffer, filled, size } = frame;
+      if (buffer === undefined || filled < size) break;
+      this.#reset();
+      if (!onFrame({ bytes: buffer.subarray(0, size), buffer })) break;
     }
     return at;
   }
 
-  /** Discards the incomplete frame and returns its buffers to the pool. */
+  /** Discards the incomplete frame and returns its buffer to the pool. */
   abandon(): void {
-    this.#pieces?.release();
+    this.#frame?.release();
     this.#reset();
   }
 
@@ -74,21 +76,15 @@ export class FrameAssembler {
     chunk.copy(this.#prefix, this.#prefixBytes, at, at + count);
     this.#prefixBytes += count;
     if (this.#prefixBytes === 4) {
-      this.#size = this.#prefix.readInt32BE(0);
-      if (this.#size <= 0 || this.#size > this.frameBytesMax) throw new BadFrameSize(this.#size, this.frameBytesMax);
-      this.#pieces = new FrameChunks(this.buffers, this.#size);
+      const size = this.#prefix.readInt32BE(0);
+      if (size <= 0 || size > this.frameBytesMax) throw new BadFrameSize(size, this.frameBytesMax);
+      this.#frame = new PartialFrame(this.buffers, size);
     }
     return count;
   }
 
-  #takeFrame(pieces: FrameChunks): AssembledFrame {
-    const buffer = pieces.join();
-    this.#reset();
-    return { bytes: buffer.subarray(0, this.#size), buffer };
-  }
-
   #reset(): void {
-    this.#pieces = undefined;
+    this.#frame = undefined;
     this.#prefixBytes = 0;
   }
 }

@@ -1,4 +1,4 @@
-import { freeBuffer } from '@milena/bytes';
+import { allocateHoldable, freeBuffer, LARGE_BYTES } from '@milena/bytes';
 
 /** Buffers below this size are not pooled, because Node's own slab allocator is just as cheap. */
 const POOLED_BYTES_MIN = 16 * 1024;
@@ -43,6 +43,7 @@ export class FrameBufferPool {
 
   #find(size: number): Buffer {
     if (size < POOLED_BYTES_MIN) return Buffer.allocUnsafe(size);
+    if (size > LARGE_BYTES) return allocateHoldable(size);
     if (size > POOLED_BYTES_MAX) return Buffer.allocUnsafeSlow(size);
     const rounded = 2 ** Math.ceil(Math.log2(size));
     const shelf = this.#pooled.get(rounded);

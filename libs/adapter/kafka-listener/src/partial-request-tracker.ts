@@ -3,7 +3,7 @@ const SMALL_BYTES = 64 * 1024;
 
 /** A partly received request. */
 export interface PartialRequest {
-  /** Size of the request's buffers: at most about twice the bytes received. */
+  /** Size of the request's buffer, which grows with the bytes received. */
   readonly heldBytes: number;
   readonly missingBytes: number;
 }

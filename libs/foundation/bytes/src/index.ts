@@ -3,6 +3,6 @@ export { ByteWriter } from './byte-writer';
 export { crc32 } from './crc32';
 export { crc32c, extendCrc32c } from './crc32c';
 export { detachedBytes } from './detached-bytes';
-export { freeBuffer } from './free-buffer';
+export { allocateHoldable, capacityFor, freeBuffer, holdBuffer, LARGE_BYTES } from './large-buffer';
 export { loadBytes, materializeBytes, type FileRange, type LazyBytes, type LentBytes } from './lazy-bytes';
 export { MalformedInput, UnsupportedFormat, unlessMalformed } from './malformed-input';
