@@ -19,6 +19,7 @@ type Call = ClientDuplexStream<Uint8Array, Uint8Array>;
 /** The client side of a bidirectional gRPC stream. */
 class ClientStream implements ChannelStream {
   readonly lend = undefined;
+  readonly sendParts = undefined;
   readonly #queue: SendQueue;
   readonly #requests: Counter;
   readonly #cancelConnectTimeout: () => void;

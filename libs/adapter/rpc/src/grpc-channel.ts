@@ -156,7 +156,7 @@ export class GrpcChannel implements Channel {
     const client = this.#currentClient(method);
     if (!(client instanceof Client)) {
       setImmediate(() => handlers.onClosed(client));
-      return { send() {}, end() {}, cancel() {}, lend: undefined };
+      return { send() {}, end() {}, cancel() {}, lend: undefined, sendParts: undefined };
     }
     const onMessage = (message: Uint8Array): void => {
       this.#responded(client);

@@ -22,6 +22,7 @@ const CANCELLED: ChannelFailure = { reason: 'cancelled', message: 'cancelled' };
 /** The server side of a bidirectional gRPC stream. */
 class ServerStream implements ChannelStream {
   readonly lend = undefined;
+  readonly sendParts = undefined;
   readonly #queue: SendQueue;
   readonly #handlers: StreamHandlers;
   #sending = true;

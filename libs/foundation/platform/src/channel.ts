@@ -1,3 +1,4 @@
+import type { LazyBytes } from '@milena/bytes';
 import { errorInfo, type Endpoint, type Failure, type GrpcStatusName, type Result } from '@milena/model';
 import type { Span, TraceContext } from './tracer';
 
@@ -113,6 +114,11 @@ export interface ChannelStream {
    * same memory, or fresh memory if they need more. Undefined if the stream has no buffer pool.
    */
   readonly lend: ((bytes: number) => Buffer) | undefined;
+  /**
+   * Sends the concatenation of `parts` as one message, and reads the lazy ones only as fast as the peer receives them. The
+   * stream is cancelled if one cannot be read. Undefined if the stream needs a message in memory.
+   */
+  readonly sendParts: ((parts: readonly (Uint8Array | LazyBytes)[]) => void) | undefined;
   /** True if the stream bypasses HTTP/2 (decision 55), and so is not gRPC. */
   readonly isFramed?: boolean;
   /**

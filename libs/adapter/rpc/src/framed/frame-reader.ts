@@ -1,10 +1,11 @@
+import { allocateHoldable, capacityFor, freeBuffer, LARGE_BYTES } from '@milena/bytes';
 import { END, LENGTH_BYTES, PREFACE } from './framing';
 import { ReusedBuffer } from './reused-buffer';
 
 /** The events of a FrameReader. No event follows `onEnd`, `onProtocolMismatch` or `onTooLarge`. */
 export interface FrameEvents {
   onPreface(): void;
-  /** Called for each frame. `frame` is valid only during the call. */
+  /** Called for each frame. `frame` is valid only during the call, unless `holdBuffer` succeeds for it. */
   onFrame(frame: Buffer): void;
   onEnd(): void;
   /** Called if the peer does not start with the preface, and so uses another protocol. */
@@ -18,6 +19,8 @@ export interface FrameEvents {
  */
 export class FrameReader {
   readonly #buffer = new ReusedBuffer();
+  /** Takes the place of `#buffer` for one large frame, so that its receiver can keep it. */
+  #large: Buffer | undefined;
   #filled = 0;
   #state: 'preface' | 'frames' | 'over' = 'preface';
 
@@ -28,19 +31,40 @@ export class FrameReader {
 
   /** Returns the buffer into which the next bytes must be read; never empty. */
   writableBuffer(): Buffer {
-    this.#buffer.grow(this.#filled + 1, this.#filled);
-    return this.#filled === 0 ? this.#buffer.bytes : this.#buffer.bytes.subarray(this.#filled);
+    if (this.#filled === this.#bytes.length) this.#grow();
+    return this.#filled === 0 ? this.#bytes : this.#bytes.subarray(this.#filled);
+  }
+
+  get #bytes(): Buffer {
+    return this.#large ?? this.#buffer.bytes;
+  }
+
+  /** Call it when one incomplete frame fills the buffer. */
+  #grow(): void {
+    const full = this.#bytes;
+    const size = LENGTH_BYTES + full.readUInt32BE();
+    if (size <= LARGE_BYTES) return this.#buffer.grow(full.length + 1, full.length);
+    const grown = allocateHoldable(capacityFor({ received: full.length, size }));
+    full.copy(grown);
+    this.#replaceLarge(grown);
+  }
+
+  #replaceLarge(next: Buffer | undefined): void {
+    if (this.#large !== undefined) freeBuffer(this.#large);
+    this.#large = next;
   }
 
   /** Processes `count` bytes that were read into the buffer returned by `writableBuffer`. */
   filled(count: number): void {
-    const { bytes } = this.#buffer;
+    const bytes = this.#bytes;
     const end = this.#filled + count;
     let at = 0;
     for (let taken = -1; taken !== 0; at += taken) taken = this.#take(bytes, at, end);
     if (at > 0 && at < end) bytes.copyWithin(0, at, end);
     this.#filled = end - at;
-    if (this.#filled === 0) this.#buffer.used(end);
+    if (this.#filled > 0) return;
+    this.#buffer.used(end);
+    this.#replaceLarge(undefined);
   }
 
   /** Processes bytes that were read into another buffer. */

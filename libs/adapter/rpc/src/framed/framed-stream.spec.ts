@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer as createHttp2Server } from 'node:http2';
 import { connect, type AddressInfo } from 'node:net';
 import fc from 'fast-check';
+import { freeBuffer, holdBuffer, LARGE_BYTES as HELD_BYTES, type LazyBytes } from '@milena/bytes';
 import type { Endpoint } from '@milena/model';
 import type { ChannelFailure, ChannelStream } from '@milena/platform';
 import { createGrpcConnector } from '../grpc-connector';
@@ -61,7 +62,67 @@ async function arriveWhole(lend: (stream: ChannelStream) => Buffer): Promise<boo
   return messages.every((message, index) => message.equals(Buffer.alloc(LARGE_BYTES, index + 1)));
 }
 
+/** Bytes that become available in pieces of 100,000, and cannot be loaded from `unreadableFrom` on. */
+function lazy(bytes: Buffer, unreadableFrom = Infinity): LazyBytes {
+  let loadedEnd = 0;
+  return {
+    length: bytes.length,
+    isInMemory: false,
+    fileRange: undefined,
+    availableBytes: (position) => loadedEnd - position,
+    read: (target, position) => void bytes.copy(target, 0, position),
+    load(position) {
+      loadedEnd = Math.min(bytes.length, position + 100_000);
+      return position < unreadableFrom ? Promise.resolve() : Promise.reject(new Error('EIO'));
+    },
+    lend() {
+      throw new Error('not in memory');
+    },
+  };
+}
+
+describe('a message in parts', () => {
+  const content = Buffer.alloc(1_000_003, 'lazy bytes.');
+
+  it('arrives whole, before the later messages and the end of the stream', async () => {
+    const { endpoint } = await serve((stream) => {
+      const reused = Buffer.from('head');
+      stream.sendParts!([reused, lazy(content), reused]);
+      stream.send(reused.fill('next'));
+      reused.fill(0);
+      stream.end();
+    });
+    const { stream, messages, closed } = call(endpoint);
+    stream.send(Buffer.alloc(0));
+    expect(await closed).toBeUndefined();
+    expect(messages.map(String)).toEqual([`head${String(content)}head`, 'next']);
+  });
+
+  it('cancels the stream if a part cannot be read', async () => {
+    const { endpoint, ends } = await serve((stream) => stream.sendParts!([lazy(content, 500_000)]));
+    const { stream, messages, closed } = call(endpoint);
+    stream.send(Buffer.alloc(0));
+    expect(await closed).toMatchObject({ reason: 'reset' });
+    await waitUntil(() => ends.length === 1);
+    expect({ messages, ends }).toMatchObject({ messages: [], ends: [{ reason: 'cancelled' }] });
+  });
+});
+
 describe('a framed stream', () => {
+  it('passes on a large frame in memory that its receiver can keep, and frees that otherwise', () => {
+    const frames: Buffer[] = [];
+    const onFrame = (frame: Buffer) => void frames.push((frame[0] === 1 && holdBuffer(frame)) || frame);
+    const ignore = () => undefined;
+    const others = { onPreface: ignore, onEnd: ignore, onProtocolMismatch: ignore, onTooLarge: ignore };
+    const reader = new FrameReader({ ...others, onFrame }, 2 * HELD_BYTES);
+    reader.push(PREFACE);
+    for (const byte of [1, 2]) reader.push(Buffer.concat([lengthBytes(HELD_BYTES), Buffer.alloc(HELD_BYTES, byte)]));
+    expect(frames.map(({ length }) => length)).toEqual([HELD_BYTES, 0]);
+    expect(frames[0]!.equals(Buffer.alloc(HELD_BYTES, 1))).toBe(true);
+    freeBuffer(frames[0]!);
+    expect(frames[0]).toHaveLength(0);
+  });
+
   it('does not reuse a buffer that is still being sent', async () => {
     expect(await arriveWhole((stream) => stream.lend!(LARGE_BYTES))).toBe(true);
   });

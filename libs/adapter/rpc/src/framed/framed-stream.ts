@@ -1,9 +1,10 @@
 import type { Socket } from 'node:net';
-import { MalformedInput } from '@milena/bytes';
+import { MalformedInput, type LazyBytes } from '@milena/bytes';
 import type { ChannelFailure, ChannelStream, StreamHandlers } from '@milena/platform';
 import { CANCELLED, socketFailure } from '../channel-failure';
 import { rethrowOutside } from '../pass-through';
 import { END_FRAME, LENGTH_BYTES, PREFACE } from './framing';
+import { PartWriter } from './part-writer';
 import { ReusedBuffer } from './reused-buffer';
 
 /** Idle time after which the operating system sends TCP keep-alive probes. */
@@ -16,6 +17,7 @@ export class FramedStream implements ChannelStream {
   /** Whether the buffer holds a frame that was passed to the socket. */
   #isBufferSent = false;
   #isOver = false;
+  readonly #parts: PartWriter;
   readonly isFramed = true;
 
   constructor(
@@ -23,6 +25,9 @@ export class FramedStream implements ChannelStream {
     private readonly handlers: StreamHandlers,
     private readonly maxQueuedBytes: number,
   ) {
+    this.#parts = new PartWriter(socket, (error) =>
+      this.fail({ reason: 'cancelled', message: `failed to read a part of a message: ${String(error)}` }),
+    );
     socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
     socket.on('error', (error) => this.fail(socketFailure(error)));
     socket.on('close', () => this.fail({ reason: 'reset', message: 'the connection was lost' }));
@@ -40,21 +45,37 @@ export class FramedStream implements ChannelStream {
   }
 
   send(message: Uint8Array): void {
-    const { socket, maxQueuedBytes } = this;
-    if (!socket.writable) return;
-    if (socket.writableLength > 0 && socket.writableLength + message.length > maxQueuedBytes)
-      return this.fail({ reason: 'cancelled', message: `send queue exceeds ${maxQueuedBytes} bytes` });
+    if (this.#parts.isBusy) return this.sendParts([message]);
+    if (!this.#admit(message.length)) return;
     const frame = this.#frame(message.length);
     frame.writeUInt32BE(message.length);
     // For a lent message this is a memmove onto itself, which returns at once.
     frame.set(message, LENGTH_BYTES);
-    socket.write(frame);
+    this.socket.write(frame);
     this.#isBufferSent = true;
     this.#buffer.used(frame.length);
   }
 
+  readonly sendParts = (parts: readonly (Uint8Array | LazyBytes)[]): void => {
+    if (!this.#admit(parts.reduce((sum, part) => sum + ('read' in part ? 0 : part.length), 0))) return;
+    const length = Buffer.allocUnsafe(LENGTH_BYTES);
+    length.writeUInt32BE(parts.reduce((sum, part) => sum + part.length, 0));
+    this.#parts.add([length, ...parts]);
+  };
+
+  /** Whether `bytes` may be queued. Cancels the stream if they would exceed its limit. */
+  #admit(bytes: number): boolean {
+    const { socket, maxQueuedBytes } = this;
+    const queuedBytes = Math.max(socket.writableLength, this.#parts.queuedBytes);
+    if (socket.writable && queuedBytes > 0 && queuedBytes + bytes > maxQueuedBytes)
+      this.fail({ reason: 'cancelled', message: `send queue exceeds ${maxQueuedBytes} bytes` });
+    return socket.writable;
+  }
+
   end(): void {
-    if (this.socket.writable) this.socket.write(END_FRAME);
+    if (!this.socket.writable) return;
+    if (this.#parts.isBusy) this.#parts.add([END_FRAME]);
+    else this.socket.write(END_FRAME);
   }
 
   cancel(): void {

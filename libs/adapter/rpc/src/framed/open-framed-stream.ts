@@ -73,5 +73,6 @@ export function openFramedStream(call: FramedCall, handlers: StreamHandlers): Ch
     end: () => stream.end(),
     cancel: () => stream.cancel(),
     lend: undefined,
+    sendParts: undefined,
   };
 }

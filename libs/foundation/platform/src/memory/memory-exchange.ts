@@ -79,6 +79,7 @@ export class MemoryExchange {
   /** The sending half of the caller. */
   readonly callerStream: ChannelStream = {
     lend: undefined,
+    sendParts: undefined,
     send: (message) => {
       this.rules.sending(this.callerIncarnation.host);
       if (this.#callerSends && this.callerIncarnation.alive) this.#sendUp(message);
@@ -94,6 +95,7 @@ export class MemoryExchange {
   /** The sending half of the server. */
   readonly serverStream: ChannelStream = {
     lend: undefined,
+    sendParts: undefined,
     send: (message) => {
       this.rules.sending(this.serverHost);
       if (this.#serverSends && this.#serverIncarnation?.alive === true) this.#sendDown(message);

@@ -1,0 +1,66 @@
+import type { Socket } from 'node:net';
+import type { LazyBytes } from '@milena/bytes';
+import { InvariantViolation } from '@milena/model';
+import { rethrowOutside } from '../pass-through';
+
+/** The bytes of a lazy part that the socket, and TLS behind it, hold at a time. */
+const PIECE_BYTES = 256 * 1024;
+
+/** Writes parts to a socket in order, and reads a lazy one only as fast as the socket takes it. */
+export class PartWriter {
+  readonly #parts: (Buffer | LazyBytes)[] = [];
+  /** The memory of the parts that are not written yet. A lazy part counts as one piece. */
+  queuedBytes = 0;
+
+  /** `onUnreadable` must close the socket, because a message is then incomplete. */
+  constructor(
+    private readonly socket: Socket,
+    private readonly onUnreadable: (error: unknown) => void,
+  ) {}
+
+  /** While this is true, nothing else may write to the socket. */
+  get isBusy(): boolean {
+    return this.#parts.length > 0;
+  }
+
+  /** Adds parts. It copies the buffers among them. */
+  add(parts: readonly (Uint8Array | LazyBytes)[]): void {
+    const wasBusy = this.isBusy;
+    for (const part of parts) {
+      const own = 'read' in part ? part : Buffer.from(part);
+      this.#parts.push(own);
+      this.queuedBytes += memoryOf(own);
+    }
+    if (wasBusy) return;
+    this.#writeAll().catch((error: unknown) =>
+      error instanceof InvariantViolation ? rethrowOutside(error) : this.onUnreadable(error),
+    );
+  }
+
+  async #writeAll(): Promise<void> {
+    for (let part = this.#parts[0]; part !== undefined && this.socket.writable; part = this.#parts[0]) {
+      await (Buffer.isBuffer(part) ? this.#write(part) : this.#writeLazy(part));
+      this.#parts.shift();
+      this.queuedBytes -= memoryOf(part);
+    }
+  }
+
+  async #writeLazy(part: LazyBytes): Promise<void> {
+    const buffer = Buffer.allocUnsafeSlow(PIECE_BYTES);
+    for (let position = 0; position < part.length && this.socket.writable;) {
+      const piece = buffer.subarray(0, part.availableBytes(position));
+      if (piece.length > 0) part.read(piece, position);
+      await (piece.length > 0 ? this.#write(piece) : part.load(position));
+      position += piece.length;
+    }
+  }
+
+  /** Resolves when the socket no longer needs `bytes`. The stream learns of a failure from the socket's events. */
+  #write(bytes: Buffer): Promise<void> {
+    return new Promise((resolve) => this.socket.write(bytes, () => resolve()));
+  }
+}
+
+function memoryOf(part: Buffer | LazyBytes): number {
+  return Buffer.isBuffer(part) ? part.length : PIECE_BYTES;
+}
