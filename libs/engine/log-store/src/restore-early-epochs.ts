@@ -2,7 +2,9 @@ import { MalformedInput } from '@milena/bytes';
 import type { Offset } from '@milena/model';
 import { LeaderEpochCache, type EpochEntry } from '@milena/replication';
 import { EpochRebuilder } from './epoch-rebuilder';
+import type { ScannedBatch } from './segments/batch-scan';
 import type { LogSegment } from './segments/log-segment';
+import { readAtStartup } from './segments/read-steps';
 import type { SegmentList } from './segments/segment-list';
 
 /** The parts of a log that is being loaded. */
@@ -51,11 +53,12 @@ function readEpochs(segments: readonly LogSegment[], upTo: Offset): readonly Epo
 
 /** Adds the batches up to the first one from `upTo` on, which confirms the one before it. False if they are unreadable. */
 function addBatches(rebuilder: EpochRebuilder, segment: LogSegment, upTo: Offset): boolean {
+  const add = ({ header }: ScannedBatch): boolean => {
+    rebuilder.add(header);
+    return header.baseOffset >= upTo;
+  };
   try {
-    for (const { header } of segment.headersFrom(segment.baseOffset)) {
-      rebuilder.add(header);
-      if (header.baseOffset >= upTo) break;
-    }
+    readAtStartup(segment.scanFrom(segment.baseOffset, add));
     return true;
   } catch (error) {
     if (error instanceof MalformedInput) return false;
