@@ -98,6 +98,7 @@ const KINDS = {
   'power-failure': onNode(WITH_DISK),
   'drop-volume': onNode(WITH_DISK),
   'freeze-disk': onNode(WITH_DISK),
+  'slow-disk': (random: SeededRandom) => ({ target: random.pick(WITH_DISK), seconds: between(random, 15, 30) }),
   'fill-disk': onNode(WITH_DISK),
   'replace-disk': onNode(WITH_DISK),
   'flip-bit': (random: SeededRandom) => ({ target: random.pick(WITH_DISK), draw: random.below(2 ** 30) }),

@@ -82,6 +82,27 @@ export const DISK_FAULTS = {
       await written;
     };
   },
+  /** Writes take up to half a second, which is far from a stall, so the node must go on leading. */
+  async 'slow-disk'(node, cluster) {
+    let isSlow = true;
+    const stutter = async () => {
+      for (let isFirst = true; isSlow; isFirst = false) {
+        await run('fsfreeze', ['--freeze', node.volume!.directory]);
+        const written = probeWrite(node);
+        await sleepSeconds(0.5);
+        if (isFirst)
+          recordEffect(cluster, node, { of: 'frozen-disk', write: await Promise.race([written, 'pending']) });
+        await run('fsfreeze', ['--unfreeze', node.volume!.directory]);
+        await written;
+      }
+    };
+    const stuttering = stutter();
+    await Promise.race([stuttering, sleepSeconds(0.5)]);
+    return () => {
+      isSlow = false;
+      return stuttering;
+    };
+  },
   /** Another program uses up the volume. Milena exits once its metadata log has no space, and Apache Kafka at once. */
   async 'fill-disk'(node, cluster) {
     const filler = join(node.volume!.directory, 'filler');

@@ -113,6 +113,7 @@ export const EVENTS: Record<Kind, EventKind> = {
   },
   'drop-volume': { run: lasting(DISK_FAULTS['drop-volume']), effects: ['failed-disk'], mayLoseAcks1: onLeader },
   'freeze-disk': { run: lasting(DISK_FAULTS['freeze-disk']), effects: ['frozen-disk'], mayLoseAcks1: ifSessionEnds },
+  'slow-disk': { run: lasting(DISK_FAULTS['slow-disk']), effects: ['frozen-disk'], mayLoseAcks1: never },
   'fill-disk': { run: lasting(DISK_FAULTS['fill-disk']), effects: ['full-disk'], mayLoseAcks1: onLeader },
   'replace-disk': {
     run: lasting(DISK_FAULTS['replace-disk']),
