@@ -43,7 +43,7 @@ export const BROKER_BUGS: PatchedBug[] = [
     bug: 'a fetch from disk omits the aborted transactions',
     profile: 'cluster',
     patches: [
-      { file: 'disk-reads/read-batches.ts', find: 'await abortedIn(log, read.from, found.value)', replace: '[]' },
+      { file: 'disk-reads/read-batches.ts', find: 'yield* abortedIn(log, read.from, found.value)', replace: '[]' },
     ],
   },
   {
