@@ -59,7 +59,7 @@ export const WRITER_BUGS: PatchedBug[] = [
     patches: [
       {
         file: 'queued-file.ts',
-        find: 'await changes.barrier(({ node, change }) => node === this.node',
+        find: 'await changes.barrier((aside) => aside.firstOf(this.node))',
         insert: 'if (this.slot.file !== undefined) return this.owner.runSync(() => this.#opened().fdatasync());',
       },
     ],
@@ -78,7 +78,7 @@ export const WRITER_BUGS: PatchedBug[] = [
       {
         file: 'change-queue.ts',
         find: "if (change.kind === 'close' || change.kind === 'removeDirectory')",
-        insert: "if (change.kind === 'pwrite' && error.isOutOfSpace) return void (this.queuedBytes -= change.length);",
+        insert: "if (change.kind === 'pwrite' && error.isOutOfSpace) return this.#finish(queued);",
       },
     ],
   },

@@ -1,7 +1,7 @@
 import { metadataLogConfig } from '@milena/config';
 import type { ServerConfig } from '@milena/config-schema';
 import type { Uuid } from '@milena/model';
-import { createPauseGrace, noMeter, noTracer, type Disk, type Platform } from '@milena/platform';
+import { createPauseGrace, noMeter, noTracer, type Disk, type Platform, sameThreadWriter } from '@milena/platform';
 import { createMemoryStateStores, type MemoryNetwork } from '@milena/platform/memory';
 import { createNodeCompressor, createNodeRandom, PORTABLE_CODECS } from '@milena/platform-node/portable';
 import { createRaftDriver, formatStorage, ownMetaProperties } from '@milena/raft-driver';
@@ -60,7 +60,7 @@ export async function createNodeBase(around: ClusterEnvironment, { nodeId, serve
     tracer: noTracer,
     meter: noMeter,
     random: createNodeRandom(),
-    diskWriter: undefined,
+    diskWriter: sameThreadWriter,
     stateStores: createMemoryStateStores(),
     compressor: createNodeCompressor(PORTABLE_CODECS),
     logger: stderrLogger(options.log, { node: nodeId }),

@@ -101,6 +101,7 @@ interface Batch {
 /** The `DiskWriter` of the real file system: a worker thread, which starts with the first batch. */
 export class NodeDiskWriter implements DiskWriter {
   readonly target = nodeDisk;
+  readonly isSameThread = false;
   readonly #state = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
   readonly #fields = new Float64Array(new SharedArrayBuffer(CHANGES_MAX * FIELDS * Float64Array.BYTES_PER_ELEMENT));
   readonly #bufferIds = new Map<Buffer, number>();

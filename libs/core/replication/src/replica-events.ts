@@ -13,7 +13,7 @@ export type ReplicaEvent =
   | { readonly kind: 'topic-changed'; readonly leaderEpoch: number }
   /** The log of a `restarting` replica continues the remote log. `markers` end the transactions whose markers it has lost. */
   | { readonly kind: 'recovered'; readonly markers: readonly Buffer[] }
-  /** The pending disk operation has ended. Unless a full disk or a wait for reads has made it fail, `log-failed` precedes a failure. */
+  /** The pending disk operation has ended. Unless it was rejected or must first read, `log-failed` precedes a failure. */
   | { readonly kind: 'operation-ended'; readonly isOk: boolean }
   /** A write or an fsync has failed, for another reason than a full disk. */
   | { readonly kind: 'log-failed'; readonly error: unknown }

@@ -44,7 +44,7 @@ export interface ReplicaState {
   readonly partition: PartitionState;
   /** Undefined unless the partition is or was a mirror. */
   readonly mirror: MirrorPartition | undefined;
-  /** Whether a full disk or a wait for reads has interrupted the last change of the partition, which the owner must then send again. */
+  /** Whether a wait for reads has interrupted the last change of the partition, which the owner must then send again. */
   readonly isInterrupted: boolean;
   /** What follows the disk operation in progress; undefined if there is none. */
   readonly pending: { readonly onSuccess: Step; readonly onFailure: Step } | undefined;
@@ -220,7 +220,7 @@ function beginEpoch(state: ReplicaState, facts: ReplicaFacts, markers: readonly 
 
 /**
  * 7. Lost markers come before any other record. Otherwise the producer's next transaction would continue the open one,
- * and decide its outcome. If the disk is full, the replica therefore steps down and waits again.
+ * and decide its outcome. If the append is rejected, the replica therefore steps down and waits again.
  */
 function appendLostMarkers(state: ReplicaState, markers: readonly Buffer[]): ReplicaTransition {
   if (markers.length === 0) return announceLeader(state);
@@ -236,7 +236,7 @@ function announceLeader(state: ReplicaState): ReplicaTransition {
 /** The replica does not lead until the change is sent again. An election then starts over, at step 1. */
 const interrupt: Step = (state, facts) => follow({ ...state, isInterrupted: true }, facts);
 
-/** Requests a disk operation. `onFailure` follows if the disk is full, or if the operation must first read from it. */
+/** Requests a disk operation. `onFailure` follows if it is rejected, or must first read from the disk. */
 function onDisk(
   state: ReplicaState,
   operation: DiskOperation,
@@ -247,7 +247,7 @@ function onDisk(
   return settle({ ...state, pending: { onSuccess, onFailure } }, { kind: 'run', operation });
 }
 
-/** A full disk may leave this operation half done. The facts then show that, and the next change repeats it. */
+/** The facts show whether this operation has succeeded. If not, the next change repeats it. */
 function applyRemoteLog(state: ReplicaState, next: Step): ReplicaTransition {
   return onDisk(state, { kind: 'apply-remote-log' }, next, next);
 }

@@ -1,3 +1,4 @@
+import { invariant } from '@milena/model';
 import type {
   Clock,
   DiskError,
@@ -10,13 +11,16 @@ import type {
   DiskWriter,
   FileSlot,
 } from '@milena/platform';
+import { countLeading } from './count-leading';
 import type { DiskQueueListener } from './disk-queue';
 import type { TreeNode } from './file-tree';
 import { SetAsideChanges, type QueuedChange } from './set-aside-changes';
+import type { Chunk } from './write-buffer';
 
 /** Delay before the changes that were set aside are attempted again. */
 const RETRY_MS = 100;
 const NO_LANES: readonly string[] = [];
+const REMOVALS: readonly DiskChange['kind'][] = ['removeFile', 'removeDirectory', 'rename'];
 
 export interface ChangeQueueOptions {
   readonly writer: DiskWriter;
@@ -27,10 +31,11 @@ export interface ChangeQueueOptions {
   readonly onOutOfDescriptors: () => void;
 }
 
-/** A sync or a read that waits until the earlier changes that `concerns` selects are executed. */
+/** A sync or a read that waits until the earlier changes that concern it are executed. */
 interface Barrier {
   readonly sequence: number;
-  readonly concerns: (queued: QueuedChange) => boolean;
+  /** Returns the sequence number of the first set-aside change that concerns it. */
+  readonly concerns: (aside: SetAsideChanges) => number | undefined;
   readonly resolve: () => void;
   readonly reject: (error: DiskError) => void;
 }
@@ -51,8 +56,13 @@ export class ChangeQueue {
   #setAside: { readonly changes: SetAsideChanges; readonly cause: DiskError } | undefined;
   #retry: Timer | undefined;
   #isRetryDue = false;
+  /** Whether a file may have lost its name since the set-aside changes were last sorted out. */
+  #hasRemoved = false;
+  /** Whether the batch in flight is the first set-aside change. */
+  #isProbing = false;
   #isExecuting = false;
-  #waiters: { readonly sequence: number; readonly run: () => void }[] = [];
+  /** In the order of their sequence numbers. */
+  readonly #waiters: { readonly sequence: number; readonly run: () => void }[] = [];
   #barriers: Barrier[] = [];
   #onIdle: (() => void) | undefined;
 
@@ -71,29 +81,36 @@ export class ChangeQueue {
   }
 
   add(change: DiskChange, node: TreeNode, lanes = NO_LANES): void {
-    this.queued += 1;
-    this.#waiting.push({ change, sequence: this.queued, atMs: this.options.clock.monotonicMs(), node, lanes });
+    const queued = this.#push(change, node, lanes, undefined);
+    if (change.kind === 'truncate') node.unwritten.add(queued, change.size, Infinity);
+    if (REMOVALS.includes(change.kind)) this.#hasRemoved = true;
     this.#execute();
   }
 
   /** Adds a write, or extends the last change if it continues that, which saves the writer a system call. */
-  addWrite(write: DiskWrite, node: TreeNode): void {
+  addWrite(write: DiskWrite, node: TreeNode, chunk: Chunk): void {
     this.queuedBytes += write.length;
     this.totalBytes += write.length;
-    const last = this.#waiting.at(-1);
+    chunk.unwrittenBytes += write.length;
+    this.#hasRemoved ||= node.isRemoved;
+    let last = this.#waiting.at(-1);
     if (last?.sequence === this.queued && last.change.kind === 'pwrite' && continues(last.change, write))
       last.change.length += write.length;
-    else this.add(write, node);
+    else last = this.#push(write, node, NO_LANES, chunk);
+    node.unwritten.add(last, write.position, write.position + write.length);
+    this.#execute();
   }
 
   afterWritten(sequence: number, run: () => void): void {
-    if (sequence > this.written && this.failure === undefined) this.#waiters.push({ sequence, run });
-    else void Promise.resolve().then(run);
+    invariant(sequence <= this.queued, 'only a queued change can be awaited', { sequence, queued: this.queued });
+    if (sequence <= this.written || this.failure !== undefined) return void Promise.resolve().then(run);
+    const index = countLeading(this.#waiters, (other) => other.sequence <= sequence);
+    this.#waiters.splice(index, 0, { sequence, run });
   }
 
   /**
-   * Resolves when the changes queued so far are executed, except for set-aside ones that `concerns` does not select.
-   * Rejects if the disk is too full for a selected one, or if the queue has failed.
+   * Resolves when the changes queued so far are executed, except for set-aside ones that do not concern the caller.
+   * Rejects if the disk is too full for one that does, or if the queue has failed.
    */
   barrier(concerns: Barrier['concerns'], sequence = this.queued): Promise<void> {
     return new Promise((resolve, reject) => {
@@ -110,6 +127,26 @@ export class ChangeQueue {
     if (this.#isExecuting) await new Promise<void>((run) => (this.#onIdle = run));
   }
 
+  #push(change: DiskChange, node: TreeNode, lanes: readonly string[], chunk: Chunk | undefined): QueuedChange {
+    this.queued += 1;
+    const atMs = this.options.clock.monotonicMs();
+    const queued = { change, sequence: this.queued, atMs, node, lanes, chunk, isFinished: false };
+    this.#waiting.push(queued);
+    return queued;
+  }
+
+  /** Releases a change that was executed, or that is no longer needed. */
+  #finish(queued: QueuedChange): void {
+    const { change, node, chunk } = queued;
+    invariant(!queued.isFinished, 'a change must be executed only once');
+    queued.isFinished = true;
+    if (change.kind === 'pwrite' && chunk !== undefined) {
+      this.queuedBytes -= change.length;
+      chunk.unwrittenBytes -= change.length;
+    }
+    if (change.kind === 'pwrite' || change.kind === 'truncate') node.unwritten.finished(queued);
+  }
+
   #oldest(): QueuedChange | undefined {
     const running = this.#inFlight[0] ?? this.#waiting[0];
     const aside = this.#setAside?.changes.all[0];
@@ -123,7 +160,16 @@ export class ChangeQueue {
   }
 
   readonly #take = (): readonly DiskChange[] => {
-    if (this.#isRetryDue) this.#resumeSetAside();
+    if (this.#isRetryDue && (this.#hasRemoved || this.failure !== undefined)) this.#resumeSetAside();
+    // While the first change still fails, the others need not be looked at.
+    const probe = this.#isRetryDue ? this.#setAside?.changes.all.shift() : undefined;
+    this.#isRetryDue = false;
+    this.#isProbing = probe !== undefined;
+    this.#inFlight = probe === undefined ? this.#takeRunnable() : [probe];
+    return this.#inFlight.map(({ change }) => change);
+  };
+
+  #takeRunnable(): readonly QueuedChange[] {
     const aside = this.#setAside?.changes;
     const isRunnable = (queued: QueuedChange): boolean => {
       if (this.failure !== undefined) return queued.change.kind === 'close';
@@ -131,36 +177,50 @@ export class ChangeQueue {
       if (isHeldBack) aside.add(queued);
       return !isHeldBack;
     };
-    const isUsual = aside === undefined && this.failure === undefined;
-    this.#inFlight = isUsual ? this.#waiting : this.#waiting.filter(isRunnable);
+    const waiting = this.#waiting;
     this.#waiting = [];
-    return this.#inFlight.map(({ change }) => change);
-  };
+    return aside === undefined && this.failure === undefined ? waiting : waiting.filter(isRunnable);
+  }
 
   /** Returns the set-aside changes to the queue. A write to a removed file is dropped, so that its space is not needed. */
   #resumeSetAside(): void {
-    const resumed = this.unfinished();
-    this.#waiting = resumed.filter(({ change, node }) => change.kind !== 'pwrite' || !node.isRemoved);
-    this.queuedBytes = bytesOf(this.#waiting);
+    const resumed = [...(this.#setAside?.changes.all ?? []), ...this.#waiting];
+    for (const queued of resumed) if (queued.change.kind === 'pwrite' && queued.node.isRemoved) this.#finish(queued);
+    this.#waiting = resumed
+      .filter(({ isFinished }) => !isFinished)
+      .sort((left, right) => left.sequence - right.sequence);
     this.#setAside = undefined;
-    this.#isRetryDue = false;
+    this.#hasRemoved = false;
   }
 
   readonly #executed = ({ count, error }: BatchOutcome): void => {
     const batch = this.#inFlight;
     const failed = batch[count];
+    invariant(
+      error === undefined ? count === batch.length : failed !== undefined,
+      'a writer must execute its whole batch, or report the error of a change',
+    );
     this.#inFlight = [];
-    this.queuedBytes -= bytesOf(failed === undefined ? batch : batch.slice(0, count));
+    for (const queued of batch.slice(0, count)) this.#finish(queued);
     if (failed !== undefined && error !== undefined) {
       this.#waiting = [...batch.slice(count + 1), ...this.#waiting];
       this.#failed(failed, error);
     }
-    if (this.failure === undefined) this.written = (this.#oldest()?.sequence ?? this.queued + 1) - 1;
+    if (this.#isProbing && this.#setAside?.changes.all[0] !== batch[0]) this.#resumeSetAside();
+    if (this.failure === undefined) this.#advance();
     this.#isExecuting = false;
     this.#execute();
     this.#notify();
     if (!this.#isExecuting) this.#onIdle?.();
   };
+
+  #advance(): void {
+    const { queued, queuedBytes, written: before } = this;
+    const written = (this.#oldest()?.sequence ?? queued + 1) - 1;
+    invariant(before <= written && written <= queued, 'written must neither fall nor exceed queued');
+    invariant(written < queued ? queuedBytes >= 0 : queuedBytes === 0, 'queuedBytes must count the unwritten bytes');
+    this.written = written;
+  }
 
   #failed(queued: QueuedChange, error: DiskError): void {
     const { change } = queued;
@@ -179,11 +239,9 @@ export class ChangeQueue {
   }
 
   #putAside(queued: QueuedChange, cause: DiskError): void {
-    // The changes that were set aside while this batch was taken may be newer than the one that has failed.
-    const changes = new SetAsideChanges();
-    const before = this.#setAside?.changes.all ?? [];
-    for (const each of [...before, queued].sort((left, right) => left.sequence - right.sequence)) changes.add(each);
-    this.#setAside = { changes, cause: this.#setAside?.cause ?? cause };
+    const { changes = new SetAsideChanges(), cause: before = cause } = this.#setAside ?? {};
+    changes.add(queued);
+    this.#setAside = { changes, cause: this.#isProbing ? cause : before };
     this.#retry ??= this.options.timers.after(RETRY_MS, () => {
       this.#retry = undefined;
       this.#isRetryDue = true;
@@ -202,10 +260,13 @@ export class ChangeQueue {
   #notify(): void {
     if (this.#barriers.length > 0) this.#barriers = this.#barriers.filter((barrier) => !this.#settle(barrier));
     const reached = this.failure === undefined ? this.written : Infinity;
-    const due = this.#waiters.filter(({ sequence }) => sequence <= reached);
-    if (due.length === 0) return;
-    this.#waiters =
-      due.length === this.#waiters.length ? [] : this.#waiters.filter(({ sequence }) => sequence > reached);
+    const count = countLeading(this.#waiters, ({ sequence }) => sequence <= reached);
+    if (count === 0) return;
+    const due = this.#waiters.splice(0, count);
+    invariant(
+      due.every(({ sequence }) => sequence <= reached),
+      'nothing must be acknowledged beyond written',
+    );
     const runAll = (): void => due.forEach(({ run }) => run());
     if (this.listener === undefined) runAll();
     else this.listener.together(runAll);
@@ -218,7 +279,7 @@ export class ChangeQueue {
       if (this.failure !== undefined) return (reject(this.failure), true);
       if (isEarlier(this.#inFlight[0]) || isEarlier(this.#waiting[0])) return false;
       const aside = this.#setAside;
-      if (aside?.changes.all.some((queued) => isEarlier(queued) && concerns(queued)) === true) {
+      if (aside !== undefined && (concerns(aside.changes) ?? Infinity) <= sequence) {
         if (aside.cause.isOutOfSpace) reject(aside.cause);
         return aside.cause.isOutOfSpace;
       }
@@ -231,10 +292,4 @@ export class ChangeQueue {
 function continues(first: DiskWrite, next: DiskWrite): boolean {
   const isAdjacent = first.start + first.length === next.start && first.position + first.length === next.position;
   return isAdjacent && first.slot === next.slot && first.buffer === next.buffer;
-}
-
-function bytesOf(changes: readonly QueuedChange[]): number {
-  let bytes = 0;
-  for (const { change } of changes) if (change.kind === 'pwrite') bytes += change.length;
-  return bytes;
 }

@@ -3,7 +3,7 @@ import type { Disk, DiskError, QueueProgress } from '@milena/platform';
 /**
  * The changes of one directory tree that its `Disk` has accepted and the kernel does not have yet (decision 96).
  *
- * A writer thread executes them in order. A change that runs out of space is set aside and retried, while the deletions
+ * A `DiskWriter` executes them in order. A change that runs out of space is set aside and retried, while the deletions
  * that free space go on. Any other error is final: the queue drops its changes, and later ones throw `failure`.
  */
 export interface DiskQueue extends QueueProgress {
@@ -56,25 +56,4 @@ export interface DiskQueueOptions {
   readonly root: string;
   /** The memory for queued writes, which afterwards serves as the cache of the newest bytes. */
   readonly bufferBytes: number;
-}
-
-/** The queue of a disk that executes every change at once, on the event loop. */
-export function inlineQueue(disk: Disk): DiskQueue {
-  return {
-    queued: 0,
-    written: 0,
-    queuedBytes: 0,
-    bytesMax: Infinity,
-    waitedMs: 0,
-    blockingReads: 0,
-    failure: undefined,
-    start() {},
-    listen() {},
-    watchSyncs() {},
-    afterWritten: (_sequence, run) => void Promise.resolve().then(run),
-    drained: () => undefined,
-    removeInTurn: (remove) => new Promise((resolve) => resolve(remove())),
-    listOnDisk: async (dir) => disk.list(await Promise.resolve(dir)),
-    close: () => Promise.resolve(),
-  };
 }

@@ -1,4 +1,5 @@
 import { DiskError, type Disk, type DiskWriter } from '@milena/platform';
+import { UnwrittenRanges } from './unwritten-ranges';
 import { FileCache } from './write-buffer';
 
 /** The levels of directories whose entries are loaded: the root, and the partition directories in it. */
@@ -13,6 +14,7 @@ export class TreeNode {
   /** The error of the file's last failed sync. */
   syncError: DiskError | undefined;
   readonly cache = new FileCache();
+  readonly unwritten = new UnwrittenRanges();
   #parent: TreeNode | undefined;
   #isUnlinked = false;
 

@@ -1,2 +1,2 @@
-export { inlineQueue, type DiskQueue, type QueuedDisk } from './disk-queue';
+export type { DiskQueue } from './disk-queue';
 export { openDiskQueue } from './write-behind-disk';

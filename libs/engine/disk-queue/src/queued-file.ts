@@ -52,7 +52,7 @@ export class QueuedFile implements DiskFile {
   }
 
   cachedFrom(): number {
-    return this.node.cache.from(this.node.size);
+    return this.owner.writer.isSameThread ? 0 : this.node.cache.from(this.node.size);
   }
 
   pread(target: Buffer, position: number): number {
@@ -66,19 +66,24 @@ export class QueuedFile implements DiskFile {
     if (!this.owner.isStarted) return this.pread(target, position);
     this.#check('peek');
     const wanted = this.#withinFile(target, position);
-    return wanted.length === 0 || this.node.cache.read(wanted, position) ? wanted.length : undefined;
+    if (wanted.length === 0 || this.node.cache.read(wanted, position)) return wanted.length;
+    if (!this.owner.writer.isSameThread) return undefined;
+    if (this.slot.file === undefined) return this.#readBlocking(wanted, position);
+    const count = this.slot.file.peek(wanted, position);
+    return count === undefined ? undefined : this.node.unwritten.capture(wanted, position)(count);
   }
 
   async read(target: Buffer, position: number): Promise<number> {
     this.#check('read');
     const wanted = this.#withinFile(target, position);
     if (wanted.length === 0) return 0;
-    const { isInRange, applyQueued } = this.#queuedChangesOf(wanted, position);
+    const { node, slot } = this;
     // The followers of a stalled leader need its unwritten records, and must not wait for its disk.
-    if (isInRange && this.node.cache.read(wanted, position)) return wanted.length;
+    if (node.unwritten.overlaps(position, wanted.length) && node.cache.read(wanted, position)) return wanted.length;
+    if (this.owner.writer.isSameThread && slot.file === undefined) return this.#readBlocking(wanted, position);
+    const applyQueued = node.unwritten.capture(wanted, position);
     return this.#inFlight(async () => {
-      const isOpening = ({ change }: { change: DiskChange }) => change.kind === 'open' && change.slot === this.slot;
-      if (this.slot.file === undefined) await this.owner.changes.barrier(isOpening, this.#openedBy);
+      if (slot.file === undefined) await this.owner.changes.barrier((aside) => aside.openingOf(slot), this.#openedBy);
       return applyQueued(await this.#opened().read(wanted, position));
     });
   }
@@ -86,7 +91,7 @@ export class QueuedFile implements DiskFile {
   #readBlocking(target: Buffer, position: number): number {
     const { owner, slot } = this;
     owner.blocked(this.path);
-    const { applyQueued } = this.#queuedChangesOf(target, position);
+    const applyQueued = this.node.unwritten.capture(target, position);
     const executed = slot.file === undefined ? owner.writer.waitUntilIdle() : 0;
     if (slot.file !== undefined || owner.changes.openErrors.has(slot))
       return applyQueued(this.#opened().pread(target, position));
@@ -123,7 +128,7 @@ export class QueuedFile implements DiskFile {
     const { changes } = this.owner;
     const earlierError = this.node.syncError;
     await this.#inFlight(async () => {
-      await changes.barrier(({ node, change }) => node === this.node && change.kind !== 'close');
+      await changes.barrier((aside) => aside.firstOf(this.node));
       await this.owner.runSync(() => this.#sync(earlierError));
     });
   }
@@ -155,9 +160,10 @@ export class QueuedFile implements DiskFile {
       const start = chunk.usedBytes;
       const length = Math.min(source.length - done, chunk.bytes.length - start);
       copyBytes(length === source.length ? source : source.subarray(done, done + length), chunk.bytes, start);
-      node.cache.add(position + done, chunk, start, length);
-      changes.addWrite({ kind: 'pwrite', slot, buffer: chunk.bytes, start, length, position: position + done }, node);
+      if (buffer.isCache) node.cache.add(position + done, chunk, start, length);
       chunk.usedBytes += length;
+      const write = { kind: 'pwrite', slot, buffer: chunk.bytes, start, length, position: position + done } as const;
+      changes.addWrite(write, node, chunk);
       chunk.lastSequence = changes.queued;
       done += length;
     }
@@ -166,37 +172,6 @@ export class QueuedFile implements DiskFile {
   #withinFile(target: Buffer, position: number): Buffer {
     const length = Math.max(0, this.node.size - position);
     return length < target.length ? target.subarray(0, length) : target;
-  }
-
-  /**
-   * Captures the queued changes of the range that `target` is about to read, which the writer may or may not have executed
-   * by then. `applyQueued` applies them to the `count` bytes that were read, and returns the new count.
-   */
-  #queuedChangesOf(target: Buffer, position: number) {
-    const patches: { readonly at: number; readonly bytes: Buffer | undefined }[] = [];
-    const end = position + target.length;
-    let isChanged = false;
-    for (const { change, node } of this.owner.changes.unfinished()) {
-      if (node !== this.node || (change.kind !== 'pwrite' && change.kind !== 'truncate')) continue;
-      isChanged = true;
-      const from = Math.max(position, change.kind === 'pwrite' ? change.position : change.size);
-      const upTo = change.kind === 'pwrite' ? Math.min(end, change.position + change.length) : end;
-      if (from >= upTo) continue;
-      const shift = change.kind === 'pwrite' ? change.start - change.position : 0;
-      const bytes =
-        change.kind === 'pwrite' ? Buffer.from(change.buffer.subarray(from + shift, upTo + shift)) : undefined;
-      patches.push({ at: from - position, bytes });
-    }
-    const applyQueued = (count: number): number => {
-      if (!isChanged) return count;
-      target.fill(0, count);
-      for (const { at, bytes } of patches) {
-        if (bytes === undefined) target.fill(0, at);
-        else bytes.copy(target, at);
-      }
-      return target.length;
-    };
-    return { isInRange: patches.length > 0, applyQueued };
   }
 
   /**

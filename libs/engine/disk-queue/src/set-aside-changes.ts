@@ -1,5 +1,9 @@
-import type { DiskChange } from '@milena/platform';
-import { isWithin, type TreeNode } from './file-tree';
+import type { DiskChange, FileSlot } from '@milena/platform';
+import { countLeading } from './count-leading';
+import type { TreeNode } from './file-tree';
+import type { Chunk } from './write-buffer';
+
+const ROOT = Symbol('the names in the root');
 
 /** A change in a queue. */
 export interface QueuedChange {
@@ -11,6 +15,10 @@ export interface QueuedChange {
   readonly node: TreeNode;
   /** The partition directories whose names it uses or changes; '' stands for the files in the root. */
   readonly lanes: readonly string[];
+  /** The chunk that has the bytes of a write. */
+  readonly chunk: Chunk | undefined;
+  /** Whether it was executed, or dropped. */
+  isFinished: boolean;
 }
 
 /**
@@ -20,17 +28,48 @@ export interface QueuedChange {
  * the names in one directory change in order, but unsynced writes may be lost behind them.
  */
 export class SetAsideChanges {
+  /** Oldest first. */
   readonly all: QueuedChange[] = [];
   readonly #nodes = new Set<TreeNode>();
-  readonly #lanes = new Set<string>();
   readonly #paths = new Set<string>();
+  /** The lowest sequence number that concerns a file, the opening of a slot, a lane, or the names in the root. */
+  readonly #firsts = new Map<TreeNode | FileSlot | string | typeof ROOT, number>();
 
+  get first(): number | undefined {
+    return this.all[0]?.sequence;
+  }
+
+  /** The first change of a name in the root: that of a file there, or of a partition directory. */
+  get firstInRoot(): number | undefined {
+    return this.#firsts.get(ROOT);
+  }
+
+  firstInLane(lane: string): number | undefined {
+    return this.#firsts.get(lane);
+  }
+
+  /** The first change of a file that is not a `close`. */
+  firstOf(node: TreeNode): number | undefined {
+    return this.#firsts.get(node);
+  }
+
+  openingOf(slot: FileSlot): number | undefined {
+    return this.#firsts.get(slot);
+  }
+
+  /** The changes that were set aside while a batch was taken may be newer than the one of that batch which fails. */
   add(queued: QueuedChange): void {
-    const { change, node, lanes } = queued;
-    this.all.push(queued);
+    const { change, sequence, node, lanes } = queued;
+    const index = countLeading(this.all, (other) => other.sequence < sequence);
+    this.all.splice(index, 0, queued);
     this.#nodes.add(node);
-    for (const lane of lanes) this.#lanes.add(lane);
-    if (lanes.length > 0 && 'path' in change) this.#paths.add(change.path);
+    const note = (key: TreeNode | FileSlot | string | typeof ROOT): void =>
+      void this.#firsts.set(key, Math.min(sequence, this.#firsts.get(key) ?? sequence));
+    lanes.forEach(note);
+    if (change.kind !== 'close') note(node);
+    if (change.kind === 'open') note(change.slot);
+    if (lanes.includes('') || node.entries !== undefined) note(ROOT);
+    if ('path' in change) this.#paths.add(change.path);
     if (change.kind === 'rename') this.#paths.add(change.to);
   }
 
@@ -43,7 +82,7 @@ export class SetAsideChanges {
       case 'close':
         return this.#nodes.has(node);
       case 'removeFile':
-        return this.#paths.has(change.path) || (this.#isInLane(lanes) && this.#isBelowChangedName(change.path));
+        return this.#paths.has(change.path) || this.#isBelowChangedName(change.path);
       case 'setModifiedMs':
         return this.#nodes.has(node) || this.#isInLane(lanes);
       case 'open':
@@ -56,10 +95,12 @@ export class SetAsideChanges {
   }
 
   #isInLane(lanes: readonly string[]): boolean {
-    return lanes.some((lane) => this.#lanes.has(lane));
+    return lanes.some((lane) => this.#firsts.has(lane));
   }
 
   #isBelowChangedName(path: string): boolean {
-    return [...this.#paths].some((changed) => isWithin(path, changed));
+    for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1))
+      if (this.#paths.has(path.slice(0, end))) return true;
+    return false;
   }
 }

@@ -14,16 +14,9 @@ import {
   type Platform,
 } from '@milena/platform';
 import { ChangeQueue, type ChangeQueueOptions } from './change-queue';
-import {
-  type DiskQueue,
-  type DiskQueueListener,
-  type DiskQueueOptions,
-  type QueuedDisk,
-  inlineQueue,
-} from './disk-queue';
+import type { DiskQueue, DiskQueueListener, DiskQueueOptions, QueuedDisk } from './disk-queue';
 import { FileTree, TreeNode } from './file-tree';
 import { QueuedFile, type QueuedFileOwner } from './queued-file';
-import type { QueuedChange } from './set-aside-changes';
 import { WriteBuffer } from './write-buffer';
 
 /** Concurrent syncs of one directory tree. Each occupies a thread of the pool, for as long as its disk stalls. */
@@ -34,7 +27,7 @@ interface WriteBehindOptions extends DiskQueueOptions, Omit<ChangeQueueOptions, 
 /** Puts a queue in front of a directory tree (decision 96). Only the owner of the tree calls it. Throws DiskError. */
 export function openDiskQueue(
   {
-    disk: inline,
+    disk: target,
     diskWriter,
     clock,
     timers,
@@ -42,11 +35,10 @@ export function openDiskQueue(
   }: Pick<Platform, 'disk' | 'diskWriter' | 'clock' | 'timers' | 'logger'>,
   { root, bufferBytes: wanted }: DiskQueueOptions,
 ): QueuedDisk {
-  if (diskWriter === undefined) return { disk: inline, queue: inlineQueue(inline) };
-  const writer = diskWriter(root);
+  const writer = diskWriter(root, target);
   const bufferBytes = Math.min(wanted, writer.bufferBytesMax ?? Infinity);
   const queue = new WriteBehindDisk({ writer, clock, timers, logger, root, bufferBytes });
-  const disk = limitOpenFiles(queue, writer.pool);
+  const disk = writer.pool === undefined ? queue : limitOpenFiles(queue, writer.pool);
   return { disk: writer.intercept?.(disk, queue) ?? disk, queue };
 }
 
@@ -76,7 +68,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
     this.writer = writer;
     this.clock = clock;
     this.bytesMax = bufferBytes;
-    this.changes = new ChangeQueue({ writer, clock, timers, logger, onOutOfDescriptors: () => void pool.shrink() });
+    this.changes = new ChangeQueue({ writer, clock, timers, logger, onOutOfDescriptors: () => void pool?.shrink() });
     this.buffer = new WriteBuffer(writer, bufferBytes);
     this.#tree = new FileTree({ list: (dir) => target.list(dir), stat: (path) => writer.stat(path) }, root);
   }
@@ -104,7 +96,8 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
   }
 
   start(): void {
-    this.#measured = { space: orError(() => this.target.space(this.options.root)), writtenBytes: 0 };
+    if (!this.isStarted && !this.writer.isSameThread)
+      this.#measured = { space: orError(() => this.target.space(this.options.root)), writtenBytes: 0 };
     this.isStarted = true;
   }
 
@@ -123,7 +116,9 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
   }
 
   drained(): Promise<void> | undefined {
-    return this.written === this.queued ? undefined : this.changes.barrier(() => true).catch(() => undefined);
+    return this.written === this.queued
+      ? undefined
+      : this.changes.barrier((aside) => aside.first).catch(() => undefined);
   }
 
   removeInTurn(remove: () => void): Promise<void> {
@@ -139,7 +134,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
   }
 
   async close(): Promise<void> {
-    await this.changes.barrier(() => false).catch(() => undefined);
+    await this.changes.barrier(() => undefined).catch(() => undefined);
     await this.changes.end(new DiskError('EBADF', this.options.root, 'use after close of'));
     this.#isClosed = true;
     await this.writer.close();
@@ -156,14 +151,14 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
   }
 
   blocked(path: string): void {
-    if (!this.isStarted) return;
+    if (!this.isStarted || this.writer.isSameThread) return;
     this.blockingReads += 1;
     this.writer.onBlockingRead?.(path);
   }
 
   // The disk.
 
-  open(path: string, { create = false, readOnly = false }: OpenOptions = {}): DiskFile {
+  open(path: string, { create = false, readOnly = false, onDemand = false }: OpenOptions = {}): DiskFile {
     const found = this.#tree.find(path);
     if (found?.loadError !== undefined) throw found.loadError;
     if (found?.entries !== undefined) throw new DiskError('EISDIR', path, 'open');
@@ -172,7 +167,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
     const node = found ?? new TreeNode(name, undefined);
     const slot: FileSlot = { path, file: undefined };
     // A file that an operator has copied here since the startup is not in the tree, and must not be overwritten.
-    const options = found === undefined ? { create, exclusive: true, readOnly } : { readOnly };
+    const options = found === undefined ? { create, exclusive: true, readOnly, onDemand } : { readOnly, onDemand };
     this.#submitNamed({ kind: 'open', slot, path, options }, node);
     if (found === undefined) {
       node.modifiedMs = this.clock.wallMs();
@@ -275,9 +270,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
     for (let path = ''; path !== node.path && !node.isRemoved;) {
       path = node.path;
       const lane = this.#laneOf(path, node);
-      await this.changes.barrier((queued) =>
-        node === this.#tree.root ? isInRoot(queued) : queued.lanes.includes(lane),
-      );
+      await this.changes.barrier((aside) => (node === this.#tree.root ? aside.firstInRoot : aside.firstInLane(lane)));
       await this.runSync(() => this.target.fsyncDirectory(path)).catch((error: unknown) => {
         const isMoved = error instanceof DiskError && error.code === 'ENOENT' && (path !== node.path || node.isRemoved);
         if (!isMoved) throw error;
@@ -313,11 +306,6 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
     const [first = '', second] = this.#tree.partsOf(path);
     return second === undefined && node.entries === undefined ? '' : first;
   }
-}
-
-/** Whether a change concerns a name in the root: that of a file there, or of a partition directory. */
-function isInRoot({ lanes, node }: QueuedChange): boolean {
-  return lanes.includes('') || node.entries !== undefined;
 }
 
 function orError<T>(call: () => T): T | DiskError {

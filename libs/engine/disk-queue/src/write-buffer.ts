@@ -1,8 +1,12 @@
+import { invariant } from '@milena/model';
 import type { DiskWriter } from '@milena/platform';
+import { countLeading } from './count-leading';
 
 /** A write buffer has about this many chunks, each of which is evicted at once. */
 const CHUNKS = 32;
 const CHUNK_BYTES_MAX = 1024 * 1024;
+/** Without a cache, one chunk is all the memory that a buffer usually has. */
+const UNCACHED_CHUNK_BYTES_MAX = 64 * 1024;
 
 /** A piece of a write buffer. */
 export interface Chunk {
@@ -10,6 +14,8 @@ export interface Chunk {
   usedBytes: number;
   /** The sequence number of the last change that writes from this chunk. */
   lastSequence: number;
+  /** The bytes that queued changes have yet to write from this chunk. */
+  unwrittenBytes: number;
   /** The caches that may refer to this chunk. */
   caches: FileCache[];
 }
@@ -24,27 +30,42 @@ export function copyBytes(source: Uint8Array, target: Buffer, targetStart: numbe
  * until their chunk is needed again. The ring grows beyond its size only while all its chunks have unwritten bytes.
  */
 export class WriteBuffer {
+  /** Whether bytes stay after they were written. */
+  readonly isCache: boolean;
   readonly #chunks: Chunk[] = [];
   readonly #chunkBytes: number;
 
   constructor(
-    private readonly writer: Pick<DiskWriter, 'allocate'>,
+    private readonly writer: Pick<DiskWriter, 'allocate' | 'isSameThread'>,
     private readonly sizeBytes: number,
   ) {
-    this.#chunkBytes = Math.min(CHUNK_BYTES_MAX, Math.ceil(sizeBytes / CHUNKS));
+    this.isCache = !writer.isSameThread;
+    this.#chunkBytes = Math.min(
+      this.isCache ? CHUNK_BYTES_MAX : UNCACHED_CHUNK_BYTES_MAX,
+      Math.ceil(sizeBytes / CHUNKS),
+    );
   }
 
   /** Returns a chunk with free space. `written` is `DiskQueue.written`. */
   chunkToFill(written: number): Chunk {
     const chunks = this.#chunks;
     const newest = chunks.at(-1);
+    if (!this.isCache && newest !== undefined && newest.lastSequence <= written) {
+      chunks.length = 0;
+      return this.#add(newest);
+    }
     if (newest !== undefined && newest.usedBytes < this.#chunkBytes) return newest;
     const isReusable = chunks.length * this.#chunkBytes >= this.sizeBytes && (chunks[0]?.lastSequence ?? 0) <= written;
-    const oldest = isReusable ? chunks.shift() : undefined;
-    oldest?.caches.forEach((cache) => cache.evict(oldest));
-    const bytes = oldest?.bytes ?? this.writer.allocate(this.#chunkBytes);
-    const chunk = { bytes, usedBytes: 0, lastSequence: 0, caches: [] };
-    chunks.push(chunk);
+    return this.#add(isReusable ? chunks.shift() : undefined);
+  }
+
+  /** Adds an empty chunk, in the memory of `reused` if there is one. */
+  #add(reused: Chunk | undefined): Chunk {
+    invariant((reused?.unwrittenBytes ?? 0) === 0, 'a chunk must not be reused before its bytes are written');
+    reused?.caches.forEach((cache) => cache.evict(reused));
+    const bytes = reused?.bytes ?? this.writer.allocate(this.#chunkBytes);
+    const chunk = { bytes, usedBytes: 0, lastSequence: 0, unwrittenBytes: 0, caches: [] };
+    this.#chunks.push(chunk);
     return chunk;
   }
 }
@@ -108,13 +129,6 @@ export class FileCache {
 
   /** Returns the index of the last extent that begins at or before `position`, or -1. */
   #extentAt(position: number): number {
-    let low = 0;
-    let high = this.#positions.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#positions[middle] ?? 0) <= position) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return countLeading(this.#positions, (start) => start <= position) - 1;
   }
 }

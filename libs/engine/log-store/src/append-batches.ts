@@ -18,7 +18,7 @@ import type { LogAppend } from './partition-log-types';
 import { placeFollowerBatches, placeLeaderBatches, type PlacedBatches } from './place-batches';
 import { addSegment, createPartitionDirectory, rollLog } from './roll-log';
 import { INT32_MAX } from './segments/log-segment';
-import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
+import { truncateFullyAndStartAt } from './truncate-log';
 
 /**
  * Implements `PartitionLog.appendAsLeader`: assigns offsets to the batches and appends them, unless they are
@@ -68,7 +68,7 @@ export function appendAsFollower(log: LogState, batches: Buffer): Result<LogAppe
     // The leader's log start offset is inside this batch, so a new replica must start below it (KAFKA-6361).
     const { logStartOffset } = log;
     truncateFullyAndStartAt(log, first.baseOffset);
-    // The start offset returns only after the write, so that a failed write does not leave it above the end offset.
+    // The start offset returns only after the append, so that it is never above the end offset.
     const outcome = append(log, placed.value);
     setLogStartOffset(log, logStartOffset);
     return outcome.ok ? success({ ...outcome.value, logStartOffset }) : outcome;
@@ -76,7 +76,7 @@ export function appendAsFollower(log: LogState, batches: Buffer): Result<LogAppe
   return append(log, placed.value);
 }
 
-/** Writes the batches. If a write fails, the log is rolled back to its state before the call. */
+/** Writes the batches. They are never rolled back, because a follower may fetch them before they are written. */
 function append(log: LogState, { bytes, headers, appendTimestamp }: PlacedBatches): Result<LogAppend> {
   const before = log.logEndOffset;
   const first = headers[0];
@@ -86,7 +86,7 @@ function append(log: LogState, { bytes, headers, appendTimestamp }: PlacedBatche
     if (bytes.length <= log.config.segmentBytes && last.lastOffset - before <= INT32_MAX) writeRun(log, bytes, headers);
     else writeInRuns(log, bytes, headers);
   } catch (error) {
-    if (error instanceof DiskError) undo(log, before, error);
+    if (error instanceof DiskError) log.flusher.fail(error);
     throw error;
   }
   log.unwritten.appended(before);
@@ -173,17 +173,4 @@ function markGaps(log: LogState, headers: readonly LoggedBatch[]): void {
 function begin(log: LogState): void {
   createPartitionDirectory(log);
   addSegment(log, log.logEndOffset);
-}
-
-/**
- * Rolls the log back to its end offset before a failed append. If the rollback fails too, the log is marked as failed.
- */
-function undo(log: LogState, to: Offset, cause: DiskError): void {
-  if (log.segments.isEmpty) return;
-  try {
-    log.segments.active.discardUnwritten(log.logEndOffset);
-    if (log.logEndOffset > to) truncateTo(log, to);
-  } catch (error) {
-    log.flusher.fail(error instanceof DiskError ? error : cause);
-  }
 }

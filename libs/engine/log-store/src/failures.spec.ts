@@ -2,7 +2,21 @@ import { timestampMs } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import { batchesOf } from '@milena/record-batch';
-import { at, batch, contents, DIR, fill, NOW, open, readNow, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
+import {
+  at,
+  batch,
+  contents,
+  DIR,
+  fill,
+  NOW,
+  open,
+  readNow,
+  SMALL,
+  TOPIC_ID,
+  valueOf,
+  queueFailureOf,
+  logName,
+} from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
 /** Returns the log end offset that would survive a power failure. */
@@ -14,64 +28,71 @@ function durableEnd(disk: MemoryDisk): number {
   return ends.at(-1) ?? 0;
 }
 
+/** Returns a log whose queue retries under `time`, and 30 batches for it that fill several segments. */
+function followerLog() {
+  const time = createVirtualTime();
+  const disk = createMemoryDisk();
+  const log = open(disk, { timers: time.timers, topicId: TOPIC_ID });
+  fill(log, 1);
+  const batches = Array.from({ length: 30 }, (_, index) =>
+    batch(2, { baseOffset: at(2 + index * 2), timestamp: timestampMs(NOW + index) }),
+  );
+  return { time, disk, log, many: Buffer.concat(batches) };
+}
+
+/** The changes of an append that rolls the log. */
+const CHANGES_OF_APPEND = [
+  ['pwrite', logName(2)],
+  ['pwrite', logName(26)],
+  ['pwrite', '.index'],
+  ['pwrite', '.timeindex'],
+  ['pwrite', '.snapshot'],
+  ['open', logName(26)],
+  ['open', '.index'],
+] as const;
+
 describe('a failing disk', () => {
-  it('leaves the log unchanged when an append hits a full disk, and continues once there is free space', () => {
-    const disk = createMemoryDisk();
-    const log = open(disk);
-    fill(log, 3);
-    disk.fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.log', times: 1 });
-    expect(() => log.appendAsLeader(batch(2), 0)).toThrow(DiskError);
-    expect(log.failure).toBeUndefined();
-    expect(log.logEndOffset).toBe(6);
-    fill(log, 1);
-    disk.crash('keep');
-    expect(contents(open(disk))).toEqual(['0..1@0', '2..3@0', '4..5@0', '6..7@0']);
-  });
-
-  it('rolls back the first part of an append whose second part failed', () => {
-    const disk = createMemoryDisk();
-    const log = open(disk);
-    fill(log, 1);
-    const many = Buffer.concat(Array.from({ length: 30 }, (_, index) => batch(2, { baseOffset: at(2 + index * 2) })));
-    disk.fail({ operation: 'pwrite', code: 'EIO', pathIncludes: '00000000000000000026.log' });
-    expect(() => log.appendAsFollower(many)).toThrow(DiskError);
-    disk.clearFaults();
-    expect(contents(log)).toEqual(['0..1@0']);
+  it.each(CHANGES_OF_APPEND)('holds back an append until there is free space to %s %s', async (operation, name) => {
+    const { time, disk, log, many } = followerLog();
+    disk.fail({ operation, code: 'ENOSPC', pathIncludes: name });
     valueOf(log.appendAsFollower(many));
-    expect(contents(log).length).toBe(31);
+    await time.advance(1000);
+    expect(log).toMatchObject({ failure: undefined, writtenOffset: 2, logEndOffset: 62 });
+    const appended = contents(log);
+    expect(appended).toHaveLength(31);
+    disk.clearFaults();
+    await time.advance(100);
+    expect(log.writtenOffset).toBe(62);
+    disk.crash('keep');
+    expect(contents(open(disk))).toEqual(appended);
   });
 
-  it.each(['.index', '.timeindex'])('rolls back a batch whose entry could not be written to the %s', (index) => {
-    const disk = createMemoryDisk();
-    const log = open(disk, { config: { ...SMALL, segmentBytes: 100_000, segmentIndexBytes: 10_000 } });
-    fill(log, 3);
-    disk.fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: index, times: 1 });
-    expect(() => {
-      // The failing write is that of the buffered entries.
-      for (let count = 1; count < 100; count += 1)
-        valueOf(log.appendAsLeader(batch(5, { timestamp: timestampMs(NOW + count) }), 0));
-    }).toThrow(DiskError);
-    const retained = contents(log);
-    fill(log, 4);
-    const after = contents(log);
-    expect(after.slice(0, retained.length)).toEqual(retained);
-    expect(after.length).toBe(retained.length + 4);
-    disk.crash('keep');
-    expect(contents(open(disk))).toEqual(after);
-  });
+  it.each(CHANGES_OF_APPEND)(
+    'fails the log, and leaves a prefix, at an I/O error in %s %s',
+    async (operation, name) => {
+      const { time, disk, log, many } = followerLog();
+      disk.fail({ operation, code: 'EIO', pathIncludes: name, times: 1 });
+      valueOf(log.appendAsFollower(many));
+      const appended = contents(log);
+      await time.advance(0);
+      expect(log).toMatchObject({ failure: { code: 'EIO' }, writtenOffset: 2 });
+      expect(log.appendAsLeader(batch(1), 0)).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
+      disk.crash('keep');
+      const found = contents(open(disk));
+      expect(found).toEqual(appended.slice(0, Math.max(1, Math.min(30, found.length))));
+    },
+  );
 
-  it('loses nothing when a roll fails halfway and smaller batches still go into the old segment', () => {
-    const disk = createMemoryDisk();
-    const log = open(disk);
-    fill(log, 8);
-    disk.open(`${DIR}/00000000000000000016.index`, { create: true }).close();
-    disk.fail({ operation: 'open', code: 'EIO', pathIncludes: '16.index', times: 1 });
-    expect(() => log.appendAsLeader(batch(100), 0)).toThrow(DiskError);
-    fill(log, 40);
-    const written = contents(log);
-    expect(written.length).toBe(48);
+  it('writes the rest of a batch that a full disk has cut short', async () => {
+    const { time, disk, log } = followerLog();
+    disk.setCapacity(disk.usedBytes() + 10);
+    fill(log, 1);
+    await time.advance(1000);
+    expect(log.writtenOffset).toBe(2);
+    disk.setCapacity(Infinity);
+    await time.advance(100);
     disk.crash('keep');
-    expect(contents(open(disk))).toEqual(written);
+    expect(contents(open(disk))).toEqual(['0..1@0', '2..3@0']);
   });
 
   it.each([
@@ -79,13 +100,15 @@ describe('a failing disk', () => {
     ['segment removal during truncation', 'rename', (log: PartitionLog): void => void log.truncateTo(at(2))],
     ['deletion', 'rename', (log: PartitionLog): void => void log.deleteRecordsBefore(at(39))],
     ['full truncation', 'open', (log: PartitionLog): void => log.truncateFullyAndStartAt(at(100))],
-  ] as const)('marks the log as failed when a %s fails halfway', (_, operation, change) => {
+  ] as const)('marks the log as failed when a %s fails halfway', async (_, operation, change) => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 20);
     disk.fail({ operation, code: 'EIO' });
-    expect(() => change(log)).toThrow(DiskError);
+    change(log);
+    expect(await queueFailureOf(log)).toBe('EIO');
     disk.clearFaults();
+    expect(() => fill(log, 1)).toThrow('EIO');
     expect(log.appendAsLeader(batch(1), 0)).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
   });
 
@@ -113,42 +136,20 @@ describe('a failing disk', () => {
   it.each([
     ['truncation', (log: PartitionLog): void => void log.truncateTo(at(2))],
     ['deletion', (log: PartitionLog): void => void log.deleteRecordsBefore(at(79))],
-  ])('leaves no offset gap when a %s fails to remove one of many segments', (_, change) => {
+  ])('leaves no offset gap when a %s fails to remove one of many segments', async (_, change) => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 40);
     const written = contents(log);
     const middle = disk.list(DIR).filter((name) => name.endsWith('.log'))[2] ?? '';
     disk.fail({ operation: 'rename', code: 'EIO', pathIncludes: middle });
-    expect(() => change(log)).toThrow(DiskError);
+    change(log);
+    expect(await queueFailureOf(log)).toBe('EIO');
     disk.clearFaults();
     disk.crash('keep');
     const found = contents(open(disk));
     expect(found.length).toBeGreaterThan(10);
     expect(written.join().includes(found.join())).toBe(true);
-  });
-
-  it('marks the log as failed when a partial write cannot be truncated', () => {
-    const disk = createMemoryDisk();
-    const log = open(disk);
-    fill(log, 1);
-    disk.setCapacity(batch(2).length + 1000);
-    disk.fail({ operation: 'truncate', code: 'EIO', pathIncludes: '.log' });
-    expect(() => {
-      for (let index = 0; index < 50; index += 1) log.appendAsLeader(batch(2), 0);
-    }).toThrow(DiskError);
-    expect(log.appendAsLeader(batch(1), 0)).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
-  });
-
-  it('does not end below its start offset when a full disk rejects a batch that begins below that offset', () => {
-    const disk = createMemoryDisk();
-    const log = open(disk);
-    log.truncateFullyAndStartAt(at(1));
-    disk.fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.log', times: 1 });
-    expect(() => log.appendAsFollower(batch(2))).toThrow(DiskError);
-    expect(log.logStartOffset).toBeLessThanOrEqual(log.logEndOffset);
-    valueOf(log.appendAsFollower(batch(2)));
-    expect(log.logEndOffset).toBe(2);
   });
 
   it('marks the log as failed permanently after a failed fsync', async () => {
@@ -173,13 +174,15 @@ describe('a failing disk', () => {
     'flushes everything later if the disk was full when writing %s',
     async (name) => {
       const disk = createMemoryDisk();
-      const log = open(disk, { topicId: TOPIC_ID });
+      const time = createVirtualTime();
+      const log = open(disk, { topicId: TOPIC_ID, timers: time.timers });
       fill(log, 3);
       disk.fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: name });
       await expect(log.flush()).rejects.toMatchObject({ code: 'ENOSPC', isOutOfSpace: true });
       expect([log.failure, log.recoveryPoint]).toEqual([undefined, 0]);
       fill(log, 1);
       disk.clearFaults();
+      await time.advance(100);
       expect(await log.flush()).toBe(8);
       disk.crash('lose-unsynced');
       const found = open(disk, { recoveryPoint: at(8) });
@@ -187,15 +190,14 @@ describe('a failing disk', () => {
     },
   );
 
-  it('retains the old segments if a full truncation cannot create the new one', () => {
+  it('retains the old segments if a full truncation cannot create the new one', async () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 3);
     const files = disk.list(DIR);
     disk.fail({ operation: 'open', code: 'EIO', pathIncludes: '00040.log' });
-    expect(() => {
-      log.truncateFullyAndStartAt(at(40));
-    }).toThrow(DiskError);
+    log.truncateFullyAndStartAt(at(40));
+    expect(await queueFailureOf(log)).toBe('EIO');
     expect(disk.list(DIR)).toEqual(files);
   });
 

@@ -18,6 +18,7 @@ import {
   readNow,
   SMALL,
   valueOf,
+  queueFailureOf,
 } from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
@@ -596,7 +597,8 @@ describe('truncation', () => {
     const disk = await written();
     const log = open(disk, STOPPED);
     disk.fail({ operation: 'removeFile', code: 'EIO', pathIncludes: '.snapshot', times: 1 });
-    expect(() => log.truncateFullyAndStartAt(at(20))).toThrow('EIO');
+    log.truncateFullyAndStartAt(at(20));
+    expect(await queueFailureOf(log)).toBe('EIO');
     disk.crash('keep');
     const recovered = open(disk);
     expect([recovered.logEndOffset, [...recovered.producers()]]).toEqual([20, []]);
@@ -606,7 +608,8 @@ describe('truncation', () => {
     const disk = await written();
     const log = open(disk, STOPPED);
     disk.fail({ operation: 'rename', code: 'EIO', pathIncludes: name(base), times: 1 });
-    expect(() => log.truncateFullyAndStartAt(at(0))).toThrow('EIO');
+    log.truncateFullyAndStartAt(at(0));
+    expect(await queueFailureOf(log)).toBe('EIO');
     disk.crash('keep');
     expect(open(disk)).toMatchObject({ logStartOffset: 0, logEndOffset: base + 20 });
   });
@@ -648,6 +651,7 @@ describe('truncation', () => {
     rotten.flipBits(path(40), 9 * BATCH_BYTES + 6, 1);
     failing.fail({ operation: 'truncate', code: 'EROFS' });
     expect(() => first.truncateTo(at(58))).toThrow('EBADMSG');
-    expect(() => second.truncateTo(at(58))).toThrow('EROFS');
+    second.truncateTo(at(58));
+    expect(await queueFailureOf(second)).toBe('EROFS');
   });
 });

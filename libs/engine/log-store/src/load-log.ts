@@ -528,7 +528,7 @@ class LogLoader {
   #remove(segment: LogSegment): void {
     const { logger, dir } = this.options;
     segment.markDeleted();
-    segment.remove().catch((error: unknown) =>
+    segment.remove(this.options.queue).catch((error: unknown) =>
       logger.error('failed to delete segment; its files stay on disk until the next start', {
         directory: dir,
         error,

@@ -1,6 +1,6 @@
 import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
 import { LEADER_EPOCH_FILE } from './log-flusher';
-import { at, DIR, fill, idempotent, open, valueOf } from './testing/log-fixture';
+import { at, DIR, fill, idempotent, open, valueOf, queueFailureOf } from './testing/log-fixture';
 import { producerId } from '@milena/model';
 
 /** Writes offsets 0..59 in the leader epochs 0 to 2, and removes the segments before the last as if they were tiered. */
@@ -63,7 +63,8 @@ describe('the local log start offset', () => {
     const { disk } = await withoutClosedSegments({ isTiered: true });
     const log = open(disk);
     disk.fail({ operation: 'removeFile', code: 'EIO', pathIncludes: '.snapshot', times: 1 });
-    expect(() => log.truncateFullyAndStartAt(at(100))).toThrow('EIO');
+    log.truncateFullyAndStartAt(at(100));
+    expect(await queueFailureOf(log)).toBe('EIO');
     disk.crash('keep');
     expect(open(disk)).toMatchObject({ logStartOffset: 100, localLogStartOffset: 100 });
   });

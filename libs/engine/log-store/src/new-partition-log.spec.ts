@@ -1,9 +1,7 @@
 import { producerId, success, type TopicPartition } from '@milena/model';
-import { DiskError, noMeter, silentLogger } from '@milena/platform';
-import { createMemoryDisk, createSeededRandom, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
+import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import { encodeTransactionMarker } from '@milena/record-batch';
 import type { LogDirectory } from './directory/log-directory';
-import { openLogDirectory } from './directory/open-log-directory';
 import {
   at,
   batch,
@@ -14,24 +12,20 @@ import {
   newestRecord,
   NOW,
   offsetForTime,
-  SMALL,
   TOPIC_ID,
   valueOf,
+  openDirectory,
 } from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
 const ORDERS: TopicPartition = { topic: 'orders', partition: 0 };
 const OTHER_ID = 'EBESExQVFhcYGRobHB0eHw';
 
-async function openDirectory(disk: MemoryDisk): Promise<LogDirectory> {
-  const { clock, timers } = createVirtualTime();
-  const random = createSeededRandom(1);
-  const options = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL };
-  return valueOf(await openLogDirectory({ diskWriter: undefined, ...options, meter: noMeter, verify: undefined }));
-}
-
-async function created(disk: MemoryDisk): Promise<{ directory: LogDirectory; log: PartitionLog }> {
-  const directory = await openDirectory(disk);
+async function created(
+  disk: MemoryDisk,
+  time = createVirtualTime(),
+): Promise<{ directory: LogDirectory; log: PartitionLog }> {
+  const directory = await openDirectory(disk, time);
   return { directory, log: valueOf(directory.getOrCreate(ORDERS, TOPIC_ID)) };
 }
 
@@ -69,24 +63,27 @@ describe('a partition that has never been written to', () => {
 
   it("starts at the leader's offset once there is free space", async () => {
     const disk = createMemoryDisk();
-    const { log } = await created(disk);
+    const time = createVirtualTime();
+    const { log } = await created(disk, time);
     disk.fail({ operation: 'makeDirectory', code: 'ENOSPC', times: 1 });
-    expect(() => log.truncateFullyAndStartAt(at(100))).toThrow(DiskError);
     log.truncateFullyAndStartAt(at(100));
+    await time.advance(200);
     disk.crash('keep');
     const found = (await openDirectory(disk)).get(ORDERS);
     expect([found?.topicId, found?.logStartOffset, found?.logEndOffset]).toEqual([TOPIC_ID, 100, 100]);
   });
 
   it.each(['makeDirectory', 'open', 'pwrite'] as const)(
-    'accepts its first records later if the disk is full (%s)',
+    'writes its first records later if the disk is full (%s)',
     async (operation) => {
       const disk = createMemoryDisk();
-      const { log } = await created(disk);
+      const time = createVirtualTime();
+      const { log } = await created(disk, time);
       disk.fail({ operation, code: 'ENOSPC', pathIncludes: DIR, times: 1 });
-      expect(() => log.appendAsLeader(batch(1), 0)).toThrow(DiskError);
-      expect([log.failure, log.logEndOffset]).toEqual([undefined, 0]);
       fill(log, 1);
+      expect([log.failure, log.writtenOffset]).toEqual([undefined, 0]);
+      await time.advance(200);
+      expect(log.writtenOffset).toBe(2);
       disk.crash('keep');
       const found = (await openDirectory(disk)).get(ORDERS);
       expect(found && contents(found)).toEqual(['0..1@0']);

@@ -1,4 +1,3 @@
-import { inlineQueue } from '@milena/disk-queue';
 import { ZERO_OFFSET, type Uuid } from '@milena/model';
 import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
@@ -25,12 +24,11 @@ import { UnwrittenAppends } from './unwritten-appends';
  * empty partitions cause no disk I/O at creation, shutdown or startup.
  */
 export function newPartitionLog(options: PartitionLogOptions & { readonly topicId: Uuid }): PartitionLog {
-  const { disk, dir, logger, topicId, config } = options;
+  const { disk, queue, dir, logger, topicId, config } = options;
   const segments = new SegmentList();
   const epochs = new LeaderEpochCache();
   const metadata = new PartitionMetadata(disk, dir, { topicId, isDurable: false });
   const mirrorMarker = new MirrorMarker(options, []);
-  const queue = options.queue ?? inlineQueue(disk);
   const flushed = { disk, queue, dir, segments, epochs, metadata, logEndOffset: () => state.logEndOffset };
   const state: LogState = {
     options,

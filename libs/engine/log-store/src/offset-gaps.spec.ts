@@ -15,6 +15,7 @@ import {
   loseTail,
   open,
   valueOf,
+  queueFailureOf,
 } from './testing/log-fixture';
 
 const WIDE = 2 ** 31;
@@ -120,12 +121,14 @@ describe('after a truncation inside an offset gap', () => {
     expect(afterKill(disk).end).toBe(2);
   });
 
-  it('an append fails without an effect if the marker cannot be created', () => {
+  it('an append is not written before its marker', async () => {
     const { disk, log } = truncatedInGap();
-    disk.fail({ operation: 'open', code: 'ENOSPC', pathIncludes: 'skipped-', times: 1 });
-    expect(() => append(log, 5)).toThrow('ENOSPC');
+    const before = log.logEndOffset;
+    disk.fail({ operation: 'open', code: 'ENOSPC', pathIncludes: 'skipped-' });
     append(log, 5);
-    expect(afterKill(disk)).toEqual({ end: 7, truncatedBytes: 0 });
+    expect(await queueFailureOf(log)).toBeUndefined();
+    expect(log.writtenOffset).toBe(before);
+    expect(disk.exists(`${DIR}/${logName(before)}`)).toBe(false);
   });
 
   it('a log that has started over below the gap gets no marker', () => {

@@ -1,6 +1,5 @@
-import { inlineQueue } from '@milena/disk-queue';
 import { invariant, minOffset, ZERO_OFFSET } from '@milena/model';
-import { DiskError, type Disk } from '@milena/platform';
+import { DiskError } from '@milena/platform';
 import { SupersededSegments } from './compaction/superseded-segments';
 import { loadLog } from './load-log';
 import { DiskReads } from './disk-reads/disk-reads';
@@ -14,21 +13,6 @@ import { parentDirectory } from './checkpoints/small-file';
 import type { SegmentList } from './segments/segment-list';
 import { undoInterruptedRestart } from './tiering/restart-log';
 import { UnwrittenAppends } from './unwritten-appends';
-
-/**
- * Returns the directories to fsync so that `dir` survives a crash: its parent, and the parent of each ancestor that
- * does not exist yet.
- */
-function unsyncedParents(disk: Disk, dir: string): readonly string[] {
-  const parents = [parentDirectory(dir)];
-  // The disk of a queue whose root is `dir` does not know the directories above it.
-  if (disk.exists(dir)) return parents;
-  for (let missing = parents[0]; missing !== undefined && missing !== '/' && !disk.exists(missing);) {
-    missing = parentDirectory(missing);
-    parents.push(missing);
-  }
-  return parents;
-}
 
 /**
  * Stores the checksums of the transaction indexes that recovery has rebuilt, or that had none. A full disk must not
@@ -48,8 +32,8 @@ function sealTransactionIndexes(segments: SegmentList): void {
  * Throws DiskError on I/O errors, and Error if recovery finds a message format other than v2.
  */
 export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
-  const { disk, dir, topicId } = options;
-  const parents = unsyncedParents(disk, dir);
+  const { disk, queue, dir, topicId } = options;
+  const parents = [parentDirectory(dir)];
   disk.makeDirectory(dir);
   const loaded = undoInterruptedRestart(disk, dir, (wasInterrupted) =>
     loadLog(wasInterrupted ? { ...options, recoveryPoint: ZERO_OFFSET, cleanShutdown: false } : options),
@@ -60,7 +44,6 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
   }
   const { segments, epochs } = loaded;
   sealTransactionIndexes(segments);
-  const queue = options.queue ?? inlineQueue(disk);
   const flushed = { disk, queue, dir, segments, epochs, metadata, logEndOffset: () => state.logEndOffset };
   const flusher = new LogFlusher(flushed, loaded.recoveryPoint, { parents, isAsLeft: loaded.isAsLeft });
   for (const segment of loaded.rebuilt) flusher.rolled(segment);

@@ -10,8 +10,8 @@ import type { FoundRecord } from './find-by-timestamp';
 
 export interface PartitionLogOptions {
   readonly disk: Disk;
-  /** The queue of `disk`, if that is a `QueuedDisk`. */
-  readonly queue: DiskQueue | undefined;
+  /** The queue of `disk`. Its owner starts it after recovery, and before the first append. */
+  readonly queue: DiskQueue;
   readonly clock: Clock;
   /** With them, `prepareTruncation` and `prepareMirroring` yield to the event loop even if all their bytes are in memory. */
   readonly timers: Timers | undefined;

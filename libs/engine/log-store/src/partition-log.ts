@@ -50,8 +50,8 @@ import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
 /**
  * The log of one partition on disk, in Kafka's file format, used for both data partitions and the metadata log. It has
  * a single owner. An append survives `kill -9` once `writtenOffset` has passed it, and is durable after a later `flush`.
- * I/O errors are thrown as DiskError. A failed append leaves the log unchanged. A failed fsync, or an append that
- * cannot be rolled back, marks the log as failed permanently: `failure` is set, methods that return a Result return
+ * A write that finds the disk full waits in the queue. Any other failed write, and a failed fsync, marks the log as
+ * failed permanently: `failure` is set, methods that return a Result return
  * KAFKA_STORAGE_ERROR, and the others throw `failure`.
  */
 export class PartitionLog {

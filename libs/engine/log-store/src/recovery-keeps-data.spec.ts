@@ -22,6 +22,7 @@ import {
   openDirectory,
   TOPIC_ID,
   valueOf,
+  queueFailureOf,
 } from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
@@ -216,13 +217,17 @@ describe('a power failure that loses the tail of a closed segment', () => {
       expect(markers(disk)).toEqual(['00000000000000000060.unsynced']);
     });
 
-    it('stays unmarked on a full disk, but another error of the marker fails the truncation', async () => {
+    it('does not wait for its marker to free the space of a full disk, and stops at another error of it', async () => {
       const full = await checkpointed();
       const broken = await checkpointed();
       full.disk.fail({ operation: 'open', code: 'ENOSPC', pathIncludes: '.unsynced' });
       broken.disk.fail({ operation: 'open', code: 'EIO', pathIncludes: '.unsynced' });
-      expect(full.log.truncateTo(at(22))).toBe(true);
-      expect(() => broken.log.truncateTo(at(22))).toThrow(DiskError);
+      broken.log.truncateTo(at(22));
+      expect(await queueFailureOf(broken.log)).toBe('EIO');
+      const before = full.disk.usedBytes();
+      full.log.truncateTo(at(22));
+      expect(await queueFailureOf(full.log)).toBeUndefined();
+      expect(full.disk.usedBytes()).toBeLessThan(before);
     });
   });
 

@@ -1,9 +1,7 @@
 import { minOffset, type Offset } from '@milena/model';
-import { DiskError } from '@milena/platform';
 import { markSegment } from './checkpoints/segment-markers';
 import { LogSegment } from './segments/log-segment';
 import type { LogState } from './log-state';
-import { segmentFileName } from './segments/segment-files';
 
 /** Creates the partition directory and its partition.metadata. A log has no directory before its first write. */
 export function createPartitionDirectory({ options, metadata, startMarker, mirrorMarker }: LogState): void {
@@ -15,32 +13,11 @@ export function createPartitionDirectory({ options, metadata, startMarker, mirro
 
 /** Adds an empty active segment at `base`. */
 export function addSegment(log: LogState, base: Offset): void {
-  log.segments.push(createSegment(log, base));
+  const { disk, dir, clock } = log.options;
+  log.segments.push(new LogSegment(disk, dir, base, clock.wallMs()));
   markSegment(log.options, base);
   log.writtenEndOffset = base;
   log.flusher.directoryChanged();
-}
-
-function createSegment(log: LogState, base: Offset): LogSegment {
-  const { disk, dir, clock } = log.options;
-  try {
-    return new LogSegment(disk, dir, base, clock.wallMs());
-  } catch (error) {
-    // Leftover files would make recovery split the log at `base`, although the previous segment may grow beyond it.
-    if (error instanceof DiskError) removeFiles(log, base, error);
-    throw error;
-  }
-}
-
-/** Deletes the files of a segment that could not be created. If that fails, the log is marked as failed. */
-function removeFiles({ options: { disk, dir }, flusher }: LogState, base: Offset, cause: DiskError): void {
-  try {
-    for (const kind of ['log', 'index', 'timeindex', 'txnindex'] as const) {
-      disk.removeFile(`${dir}/${segmentFileName(base, kind)}`);
-    }
-  } catch {
-    flusher.fail(cause);
-  }
 }
 
 /**

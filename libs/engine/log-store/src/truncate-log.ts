@@ -71,7 +71,7 @@ function applyTruncation(log: LogState, plan: TruncationPlan): boolean {
     return true;
   }
   const { end, segment, cut } = plan;
-  if (to < log.flusher.recoveryPoint) markTruncation(log, to);
+  if (to < log.flusher.recoveryPoint) log.unsyncedMarker.lowerTo(to);
   removeSegments(log, log.segments.takeAbove(to).toReversed());
   if (cut !== undefined) segment.applyCut(cut);
   settle(log, end);
@@ -82,7 +82,7 @@ function applyTruncation(log: LogState, plan: TruncationPlan): boolean {
 }
 
 function startOver(log: LogState, startOffset: Offset, logStartOffset: Offset): void {
-  markTruncation(log, minOffset(log.flusher.recoveryPoint, startOffset));
+  log.unsyncedMarker.lowerTo(minOffset(log.flusher.recoveryPoint, startOffset));
   // A crash must not leave a tiered log with its old start, which would pass the skipped offsets off as remote.
   setLogStartOffset(log, maxOffset(log.logStartOffset, logStartOffset));
   const before = log.segments.takeAll();
@@ -101,15 +101,6 @@ function startOver(log: LogState, startOffset: Offset, logStartOffset: Offset): 
   settle(log, startOffset);
   const isTiered = log.startMarker.offset !== undefined;
   setLogStartOffset(log, isTiered ? logStartOffset : maxOffset(startOffset, logStartOffset));
-}
-
-/** A full disk must not prevent a truncation, which frees space. The next roll creates the marker in that case. */
-function markTruncation(log: LogState, at: Offset): void {
-  try {
-    log.unsyncedMarker.lowerTo(at);
-  } catch (error) {
-    if (!(error instanceof DiskError && error.isOutOfSpace)) throw error;
-  }
 }
 
 function settle(log: LogState, end: Offset): void {

@@ -1,5 +1,5 @@
 import { timestampMs, ZERO_OFFSET } from '@milena/model';
-import { createMemoryDisk } from '@milena/platform/testing';
+import { createMemoryDisk, createVirtualTime } from '@milena/platform/testing';
 import { readBatchHeader } from '@milena/record-batch';
 import {
   at,
@@ -15,6 +15,7 @@ import {
   readNow,
   SMALL,
   valueOf,
+  logName,
 } from './testing/log-fixture';
 
 describe('truncating', () => {
@@ -182,17 +183,19 @@ describe('deleting old segments', () => {
       expect(open(disk)).toMatchObject({ logStartOffset: logEndOffset, logEndOffset });
     });
 
-    it('deletes the closed segments immediately, and the active one when its producer snapshot can be written', async () => {
+    it('deletes all segments immediately, and writes the producer snapshot once there is free space', async () => {
+      const time = createVirtualTime();
       const disk = createMemoryDisk();
-      const log = open(disk, { config });
+      const log = open(disk, { config, timers: time.timers });
       fill(log, 40);
       valueOf(log.appendAsLeader(idempotent(2, 0), 0));
       const { segmentCount, logEndOffset } = log;
       disk.setCapacity(0);
-      expect(log.deleteOldSegments(later, logEndOffset)).toBe(segmentCount - 1);
-      expect(log.deleteOldSegments(later, logEndOffset)).toBe(0);
+      expect(log.deleteOldSegments(later, logEndOffset)).toBe(segmentCount);
+      await time.advance(1000);
+      expect(disk.list(DIR).filter((name) => name.includes('.log'))).toEqual([logName(logEndOffset)]);
       disk.setCapacity(Infinity);
-      expect(log.deleteOldSegments(later, logEndOffset)).toBe(1);
+      await time.advance(100);
       const recoveryPoint = await log.flush();
       disk.crash('keep');
       expect([...open(disk, { recoveryPoint }).producers()]).toHaveLength(1);

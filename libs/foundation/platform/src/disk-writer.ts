@@ -62,16 +62,18 @@ export interface QueueProgress {
 /** The disks of a `Platform`. */
 export interface DiskPlatform {
   readonly disk: Disk;
-  /** Returns a new writer for the directory tree at `root`. Undefined in a process that writes on its event loop. */
-  readonly diskWriter: ((root: string) => DiskWriter) | undefined;
+  /** Returns a new writer for the directory tree at `root` on `disk`. */
+  readonly diskWriter: (root: string, disk: Disk) => DiskWriter;
 }
 
-/** The thread behind a `DiskQueue`, and the queries of that queue which `Disk` cannot serve. */
+/** The executor of a `DiskQueue`, usually a thread, and the queries of that queue which `Disk` cannot serve. */
 export interface DiskWriter {
   /** The disk that the writer changes. Its files serve the reads and syncs. */
   readonly target: Disk;
-  /** The descriptors that the files opened `onDemand` share with those of the whole process. */
-  readonly pool: FilePool;
+  /** The descriptors that the files opened `onDemand` share with those of the whole process. Undefined if `target` has a pool. */
+  readonly pool: FilePool | undefined;
+  /** Whether the event loop executes the changes. It then waits for the disk anyway, so the queue caches nothing for it. */
+  readonly isSameThread: boolean;
   /** Lowers the buffer that the owner of the tree asks for. */
   readonly bufferBytesMax?: number;
   /** For tests: returns the disk that the owner of the tree gets in place of the queue's `disk`. */
@@ -81,8 +83,8 @@ export interface DiskWriter {
   /** Returns memory that the thread can read. It is never freed before `close`. */
   allocate(bytes: number): Buffer;
   /**
-   * Calls `take` at the end of this turn of the event loop, executes its changes in order until one fails, and calls
-   * `done`. Calls must not overlap.
+   * Calls `take` at the latest at the end of this turn of the event loop, executes its changes in order until one fails, and
+   * calls `done`; with an error, never synchronously. Calls must not overlap.
    */
   execute(take: () => readonly DiskChange[], done: (outcome: BatchOutcome) => void): void;
   /**

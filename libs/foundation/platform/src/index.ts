@@ -21,6 +21,7 @@ export {
   type FileStatus,
   type QueueProgress,
 } from './disk-writer';
+export { sameThreadWriter } from './same-thread-writer';
 export {
   MAX_RANGE_ENTRIES,
   StateStoreError,

@@ -23,7 +23,7 @@ export function limitOpenFiles(disk: Disk, pool: FilePool, { canReplaceOpenFiles
       const open = (): ReturnType<Disk['open']> => withFreeDescriptor(() => disk.open(path, options));
       if (!onDemand) return open();
       return new PooledFile(path, pool, open, () =>
-        withFreeDescriptor(() => disk.open(path, { ...options, create: false })),
+        withFreeDescriptor(() => disk.open(path, { ...options, create: false, exclusive: false })),
       );
     },
     exists: (path) => disk.exists(path),

@@ -171,7 +171,7 @@ export class Machine {
     const target = this.#diskOf(incarnation);
     const pool = new FilePool(OPEN_FILES_MAX);
     this.#writers = this.#createWriters({ clock, timers, target, pool, random: random.fork('writers') });
-    const disks = { disk: limitOpenFiles(target, pool), diskWriter: this.#writers?.diskWriter };
+    const disks = { disk: limitOpenFiles(target, pool), diskWriter: this.#writers.diskWriter };
     const outputs = { logger, tracer: noTracer, meter: noMeter };
     const platform: Platform = {
       clock,
@@ -189,7 +189,7 @@ export class Machine {
     const { world, host, logger } = this.options;
     const settings = world.queuedWrites;
     const isCorrupted = (path: string): boolean => this.#flipped.has(path) || this.decay.isChanged(path);
-    return settings && new ProcessWriters({ ...process, world, host, logger, settings, disk: this.disk, isCorrupted });
+    return new ProcessWriters({ ...process, world, host, logger, settings, disk: this.disk, isCorrupted });
   }
 
   /**

@@ -1,4 +1,11 @@
-import type { Disk, DiskWriter, FilePool, Platform, QueueProgress } from '@milena/platform';
+import {
+  type Disk,
+  type DiskWriter,
+  type FilePool,
+  type Platform,
+  type QueueProgress,
+  sameThreadWriter,
+} from '@milena/platform';
 import { createMemoryDiskWriter, type MemoryDisk, type SeededRandom } from '@milena/platform/testing';
 import { ExpectedFiles } from './expected-files';
 import type { QueuedWrites } from './queued-writes';
@@ -12,7 +19,8 @@ const COMPARE_EVERY_MS = 100;
 export interface ProcessWritersOptions extends Pick<Platform, 'clock' | 'timers' | 'logger'> {
   readonly world: World;
   readonly host: string;
-  readonly settings: QueuedWrites;
+  /** Undefined if the process executes its changes on its event loop. */
+  readonly settings: QueuedWrites | undefined;
   readonly disk: MemoryDisk;
   /** `disk` with the faults that the process sees. */
   readonly target: Disk;
@@ -40,20 +48,24 @@ export class ProcessWriters {
   }
 
   /** Implements `Platform.diskWriter`. */
-  readonly diskWriter = (root: string): DiskWriter => {
-    const { world, host, disk, clock } = this.options;
+  readonly diskWriter = (root: string, pooled: Disk): DiskWriter => {
+    const { world, host, settings, disk, clock } = this.options;
     const expected = new ExpectedFiles(disk, root, clock, (path) =>
       world.report(EXECUTED, `${host}: a sync of ${path} has overtaken its writes`),
     );
     let comparedAtMs = -Infinity;
     let queue: QueueProgress;
-    const writer = this.#createWriter((report) => {
+    const onBatch = (report: () => void): void => {
       if (queue.queuedBytes >= queue.bytesMax) world.mark('a write buffer was full');
       report();
       if (queue.written < queue.queued || world.time.nowMs() < comparedAtMs + COMPARE_EVERY_MS) return;
       comparedAtMs = world.time.nowMs();
       this.#compare(expected);
-    });
+    };
+    const writer =
+      settings === undefined
+        ? { ...sameThreadWriter(root, pooled), stat: (path: string) => disk.stat(path) }
+        : this.#createWriter(settings, onBatch);
     return {
       ...writer,
       onBlockingRead: () => world.onBlockingRead?.(),
@@ -67,8 +79,8 @@ export class ProcessWriters {
   };
 
   /** `onBatch` is called after each batch, and must call `report` to pass the outcome to the queue. */
-  #createWriter(onBatch: (report: () => void) => void): DiskWriter {
-    const { world, settings, disk, target, pool, timers, random } = this.options;
+  #createWriter(settings: QueuedWrites, onBatch: (report: () => void) => void): DiskWriter {
+    const { world, disk, target, pool, timers, random } = this.options;
     const latencyMs = (): number => settings.latencyMsMax * random.fraction() ** 3;
     const writer = createMemoryDiskWriter({ disk, target, pool, timers, random, latencyMs });
     return {

@@ -2,7 +2,7 @@ import type { SeededRandom } from '@milena/platform/testing';
 import type { Choices } from './choices/choices';
 import { pickOne } from './faults/pick-one';
 
-/** How the processes of a run write: through the queue of a writer thread (decision 96), or on their event loop. */
+/** What executes the queued changes of a run's processes (decision 96): a writer thread, or at once their event loop. */
 export type WriteMode = 'queued' | 'inline';
 
 /** The settings of a run whose processes have writer threads. */

@@ -1,6 +1,6 @@
 import { metadataLogConfig, type NodeConfig } from '@milena/config';
 import { MILENA_VERSION, randomUuid } from '@milena/model';
-import type { Connector, Platform } from '@milena/platform';
+import { type Connector, type Platform, sameThreadWriter } from '@milena/platform';
 import { createMemoryDisk } from '@milena/platform/memory';
 import {
   checkMetaProperties,
@@ -104,7 +104,7 @@ function createObserver(
   return createRaftDriver({
     ...properties,
     platform: config.isDiskless
-      ? { ...platform, disk: createMemoryDisk({ clock: platform.clock }), diskWriter: undefined }
+      ? { ...platform, disk: createMemoryDisk({ clock: platform.clock }), diskWriter: sameThreadWriter }
       : platform,
     role: 'observer',
     logDir: config.metadataDir,

@@ -1,7 +1,7 @@
 import { createTopicsRpc, registerBrokerRpc, brokerHeartbeatRpc } from '@milena/cluster-protocol';
 import { imageDigest } from '@milena/metadata/testing';
 import { randomUuid } from '@milena/model';
-import { noMeter, noTracer, silentLogger } from '@milena/platform';
+import { noMeter, noTracer, silentLogger, sameThreadWriter } from '@milena/platform';
 import {
   createMemoryDisk,
   createMemoryStateStores,
@@ -66,7 +66,7 @@ class Quorum {
       timers,
       random,
       disk,
-      diskWriter: undefined,
+      diskWriter: sameThreadWriter,
       stateStores: createMemoryStateStores(),
       ...outputs,
     };

@@ -1,4 +1,5 @@
-import { DEFAULT_LOG_CONFIG, openPartitionLog, replaceFile, type PartitionLog } from '@milena/log-store';
+import { DEFAULT_LOG_CONFIG, replaceFile, type PartitionLog } from '@milena/log-store';
+import { openQueuedLog } from '@milena/log-store/testing';
 import { NO_EPOCH, offset, timestampMs, ZERO_OFFSET, type KeyedBytes, type LogEntry } from '@milena/model';
 import { noMeter, silentLogger, sleep } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type VirtualTime } from '@milena/platform/testing';
@@ -14,8 +15,7 @@ const VALUE = Buffer.alloc(300_000);
 const EMPTY: ImageAt<string> = { image: '', ...LOG_BEGINNING };
 
 function openLog(time: VirtualTime, disk = createMemoryDisk(), cleanShutdown = false): PartitionLog {
-  return openPartitionLog({
-    queue: undefined,
+  return openQueuedLog({
     timers: undefined,
     disk,
     clock: time.clock,

@@ -1,5 +1,6 @@
 import { ByteWriter } from '@milena/bytes';
-import { DEFAULT_LOG_CONFIG, openPartitionLog, type PartitionLog } from '@milena/log-store';
+import { DEFAULT_LOG_CONFIG, type PartitionLog } from '@milena/log-store';
+import { openQueuedLog } from '@milena/log-store/testing';
 import {
   NO_EPOCH,
   offset,
@@ -62,8 +63,7 @@ class Fixture {
   replayed = 0;
 
   openLog({ firstDirtyOffset = ZERO_OFFSET, recoveryPoint = ZERO_OFFSET } = {}): PartitionLog {
-    return openPartitionLog({
-      queue: undefined,
+    return openQueuedLog({
       timers: undefined,
       disk: this.disk,
       clock: this.time.clock,

@@ -7,7 +7,7 @@ const VALUES = ['a', 'b', 'c', 'd'];
 
 /** Replicas that broker 1 leads, with one batch per segment. */
 async function cluster(replicas: readonly number[], filesMax?: number): Promise<ScrubberFixture> {
-  const fixture = new ScrubberFixture({ writesBehind: true, ...(filesMax !== undefined && { filesMax }) });
+  const fixture = new ScrubberFixture({ executor: 'thread', ...(filesMax !== undefined && { filesMax }) });
   await fixture.start(...replicas);
   fixture.createTopic(replicas, {}, { 'segment.ms': '100' });
   for (const value of VALUES) {

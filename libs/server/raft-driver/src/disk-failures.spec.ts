@@ -161,27 +161,24 @@ describe('a starting voter that cannot', () => {
     await cluster.commit('d');
   });
 
-  it.each([false, true])(
-    'write because others filled the disk continues in the reserve (inline: %s)',
-    async (writesInline) => {
-      const cluster = await DriverCluster.start({ voters: [1], reserveBytes: 20_000, writesInline });
-      await cluster.commit('a');
-      const disk = cluster.disk(1);
-      disk.setCapacity(disk.usedBytes());
-      await cluster.commit('b');
-      await cluster.commit('c');
-      expect(disk.space(DIR).freeBytes).toBeGreaterThan(15_000);
-      expect(cluster.node(1).fatal).toEqual([]);
-      disk.setCapacity(Infinity);
-      await cluster.time.advance(12_000);
-      disk.setCapacity(disk.usedBytes());
-      await cluster.commit('d');
-      cluster.kill(1);
-      await cluster.run(1, 'voter');
-      await cluster.commit('e');
-      expect(cluster.node(1).listener.values).toEqual(['a', 'b', 'c', 'd', 'e']);
-    },
-  );
+  it('write because others filled the disk continues in the reserve', async () => {
+    const cluster = await DriverCluster.start({ voters: [1], reserveBytes: 20_000 });
+    await cluster.commit('a');
+    const disk = cluster.disk(1);
+    disk.setCapacity(disk.usedBytes());
+    await cluster.commit('b');
+    await cluster.commit('c');
+    expect(disk.space(DIR).freeBytes).toBeGreaterThan(15_000);
+    expect(cluster.node(1).fatal).toEqual([]);
+    disk.setCapacity(Infinity);
+    await cluster.time.advance(12_000);
+    disk.setCapacity(disk.usedBytes());
+    await cluster.commit('d');
+    cluster.kill(1);
+    await cluster.run(1, 'voter');
+    await cluster.commit('e');
+    expect(cluster.node(1).listener.values).toEqual(['a', 'b', 'c', 'd', 'e']);
+  });
 
   it("write to a full disk fails with the file's path, and loses nothing", async () => {
     const { cluster, failing } = await started();

@@ -7,7 +7,7 @@ const VALUES = ['a', 'b', 'c', 'd', 'e', 'f'];
 
 /** Commits VALUES. The nodes have no write buffer, from which they would serve the intact batches. */
 async function committed(segmentBytes = 256): Promise<{ readonly cluster: DriverCluster; readonly leader: number }> {
-  const cluster = await DriverCluster.start({ voters: [1, 2, 3], segmentBytes, writesInline: true });
+  const cluster = await DriverCluster.start({ voters: [1, 2, 3], segmentBytes, bufferBytes: 32 });
   await cluster.activeWithin(5000);
   for (const value of VALUES) await cluster.commit(value);
   await cluster.time.advance(1000);

@@ -10,7 +10,7 @@ import {
   type TopicPartition,
   type Uuid,
 } from '@milena/model';
-import { BackgroundTask, type DiskError, type Logger } from '@milena/platform';
+import type { DiskError, Logger } from '@milena/platform';
 import type { BrokerDirectories } from './log-dirs/broker-directories';
 import type { BrokerDirectory } from './log-dirs/broker-directory';
 import type { AssignmentsManager } from './placement/assignments-manager';
@@ -28,9 +28,6 @@ const LOGGED_ONE_BY_ONE_MAX = 50;
 
 /** Logs that are created or deleted in one step. */
 const LOGS_PER_STEP = 64;
-
-/** At a quota or an inode limit, each failed attempt makes its whole log directory count as full for a second. */
-const RETRY_BACKOFF = { initialMs: 2_000, maxMs: 30_000 };
 
 /** A partition's state in the metadata, with what is needed to create its log. */
 interface AssignedPartition {
@@ -93,15 +90,9 @@ export class PartitionAssignment {
   readonly #removed: Partition[] = [];
   /** Replicas that were not found at startup and may be in an offline log directory. */
   readonly #missing = new Set<string>();
-  readonly #retry: BackgroundTask;
+  #isClosed = false;
 
-  constructor(private readonly options: PartitionAssignmentOptions) {
-    this.#retry = new BackgroundTask(options.partitionOptions, {
-      name: 'replica-role-retry',
-      backoff: RETRY_BACKOFF,
-      run: () => this.#resumeInterrupted(),
-    });
-  }
+  constructor(private readonly options: PartitionAssignmentOptions) {}
 
   /**
    * Applies `delta`, the metadata change that produced `image`. The existing replicas change at once, so that none
@@ -137,37 +128,22 @@ export class PartitionAssignment {
   }
 
   close(): void {
-    this.#retry.close();
+    this.#isClosed = true;
   }
 
-  /** Repeats the changes that a full disk has interrupted. */
-  #resumeInterrupted(): void {
-    const needsSpace = (partition: Partition): boolean =>
-      partition.isInterrupted && partition.preparation === undefined;
-    const interrupted = [...this.options.hosted.all()].filter(needsSpace);
-    this.#resume(interrupted.filter(({ directory }) => !directory.diskSpace.isFull));
-    if (interrupted.some(needsSpace)) this.#retry.fail('the disk is full');
-  }
-
-  #resume(partitions: readonly Partition[]): void {
-    const { fetchers, together } = this.options;
-    const image = this.#image;
-    together(() => {
-      for (const partition of partitions) {
-        const state = image.partition(partition.topicId, partition.topicPartition.partition);
-        if (state !== undefined) this.#applyState(partition, state, image);
-      }
-      fetchers.update(partitions, image);
-    });
-  }
-
+  /** Repeats a change once the reads have ended that interrupted it. */
   #resumeLater(partition: Partition): void {
-    const { preparation } = partition;
-    if (preparation === undefined) return this.#retry.trigger(RETRY_BACKOFF.initialMs);
-    void preparation.then(() => {
+    const { fetchers, together } = this.options;
+    const { preparation, topicId, topicPartition } = partition;
+    void preparation?.then(() => {
       // A partition that was closed is no longer interrupted.
-      if (partition.isInterrupted && partition.preparation === preparation && !this.#retry.isClosed)
-        this.#resume([partition]);
+      if (!partition.isInterrupted || partition.preparation !== preparation || this.#isClosed) return;
+      const image = this.#image;
+      together(() => {
+        const state = image.partition(topicId, topicPartition.partition);
+        if (state !== undefined) this.#applyState(partition, state, image);
+        fetchers.update([partition], image);
+      });
     });
   }
 

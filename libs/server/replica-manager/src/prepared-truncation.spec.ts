@@ -3,7 +3,7 @@ import { ReplicaFixture } from './testing/replica-fixture';
 import { replicaOn } from './testing/transactional-writes';
 
 /** A write buffer that cannot hold one of the large records. */
-const OPTIONS = { writesBehind: true, config: { 'log.dir.write.buffer.bytes': '4096' } };
+const OPTIONS = { executor: 'thread' as const, config: { 'log.dir.write.buffer.bytes': '4096' } };
 const LARGE = 10_000;
 
 describe('a truncation that must read from a stalled disk', () => {

@@ -6,7 +6,7 @@ import { ReplicaFixture } from './testing/replica-fixture';
 const OTHER = { name: 'other', id: uuidFromBytes(Buffer.alloc(16, 9)) };
 
 async function startCluster(replicas: readonly number[], config: Record<string, string> = {}, directories = ['/data']) {
-  const cluster = new ReplicaFixture({ writesBehind: true, config, directories });
+  const cluster = new ReplicaFixture({ executor: 'thread', config, directories });
   await cluster.start(...replicas);
   cluster.createTopic(replicas);
   await cluster.time.advance(100);
@@ -174,7 +174,7 @@ describe('a broker whose writes are queued', () => {
   });
 
   it('frees space by retention while the disk cannot even create the next segment', async () => {
-    const cluster = new ReplicaFixture({ writesBehind: true, config: { 'log.retention.check.interval.ms': '1000' } });
+    const cluster = new ReplicaFixture({ executor: 'thread', config: { 'log.retention.check.interval.ms': '1000' } });
     await cluster.start(1);
     cluster.createTopic([1], {}, { 'segment.ms': '10', 'retention.ms': '5000' });
     for (const value of ['a', 'b', 'c']) {

@@ -6,7 +6,7 @@ const FAILOVER_MS = 8_000;
 const RECOVERY_MS = 3_000;
 
 async function setUp(replicas: readonly number[], topicConfig: Record<string, string> = {}, directories = ['/data']) {
-  const fixture = new ReplicaFixture({ writesBehind: true, directories });
+  const fixture = new ReplicaFixture({ executor: 'thread', directories });
   await fixture.start(...replicas);
   fixture.createTopic(replicas, {}, topicConfig);
   await fixture.time.advance(100);

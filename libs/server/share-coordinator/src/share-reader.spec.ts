@@ -1,4 +1,5 @@
-import { DEFAULT_LOG_CONFIG, openPartitionLog } from '@milena/log-store';
+import { DEFAULT_LOG_CONFIG } from '@milena/log-store';
+import { openQueuedLog } from '@milena/log-store/testing';
 import { timestampMs, ZERO_OFFSET } from '@milena/model';
 import { silentLogger } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime } from '@milena/platform/testing';
@@ -9,8 +10,7 @@ import { ShareReader } from './share-reader';
 function createFixture() {
   const time = createVirtualTime();
   const disk = createMemoryDisk({ timers: time.timers, readLatencyMs: { min: 10, max: 10 } });
-  const log = openPartitionLog({
-    queue: undefined,
+  const log = openQueuedLog({
     timers: undefined,
     disk,
     clock: time.clock,

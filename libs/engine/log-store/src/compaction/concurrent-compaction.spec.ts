@@ -1,6 +1,6 @@
 import { materializeBytes } from '@milena/bytes';
 import { FilePool, limitOpenFiles, type Compressor, type Disk } from '@milena/platform';
-import { createMemoryDisk, memoryCompressor, type MemoryDisk } from '@milena/platform/testing';
+import { createMemoryDisk, memoryCompressor, type MemoryDisk, createVirtualTime } from '@milena/platform/testing';
 import { BATCH_HEADER_BYTES, batchesOf } from '@milena/record-batch';
 import { compact, recordsOf, TableWriter } from '../testing/keyed-log';
 import { at, batch, DIR, locate, open, readNow, SMALL, valueOf } from '../testing/log-fixture';
@@ -142,13 +142,15 @@ describe('a log during compaction', () => {
 
   it('remains intact when the disk is full, and is compacted once there is free space', async () => {
     const disk = createMemoryDisk();
-    const log = open(disk, { config: SEGMENTS });
+    const time = createVirtualTime();
+    const log = open(disk, { config: SEGMENTS, timers: time.timers });
     await update(log, 20);
     const before = await offsetsOf(log);
     disk.setCapacity(disk.usedBytes() + 100);
     await expect(compact(log)).rejects.toMatchObject({ code: 'ENOSPC' });
     expect(log.failure).toBeUndefined();
     expect(await offsetsOf(log)).toEqual(before);
+    await time.advance(100);
     expect(disk.list(DIR).filter((name) => name.endsWith('.cleaned'))).toEqual([]);
     disk.setCapacity(Infinity);
     await compact(log);

@@ -1,5 +1,5 @@
 import { offset, randomUuid, type TopicPartition } from '@milena/model';
-import { noMeter } from '@milena/platform';
+import { noMeter, sameThreadWriter } from '@milena/platform';
 import {
   createMemoryDisk,
   createRecordingLogger,
@@ -43,7 +43,9 @@ async function openDirectory(
 ): Promise<LogDirectory> {
   const seeded = createSeededRandom(1);
   const options = { disk, clock, timers, random: seeded, logger, path: '/data', config: SMALL };
-  return valueOf(await openLogDirectory({ diskWriter: undefined, ...options, meter: noMeter, verify: undefined }));
+  return valueOf(
+    await openLogDirectory({ diskWriter: sameThreadWriter, ...options, meter: noMeter, verify: undefined }),
+  );
 }
 
 /** Creates the log directory of a stopped or killed broker, with several segments, epochs and producers. */
@@ -243,7 +245,7 @@ describe.each([ORDERS, { topic: 'o'.repeat(249), partition: 0 }])(
       await first.flush();
       await directory.checkpointHighWatermarks([{ topicPartition: name, offset: offset(40) }]);
       await directory.checkpoint();
-      disk.fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: 'offset-checkpoint' });
+      disk.fail({ operation: 'fdatasync', code: 'EIO', pathIncludes: 'offset-checkpoint' });
       await directory.delete(name, 0);
       const second = valueOf(
         directory.getOrCreate(

@@ -1,5 +1,5 @@
 import { failure, type TopicPartition } from '@milena/model';
-import { noMeter, silentLogger } from '@milena/platform';
+import { noMeter, silentLogger, sameThreadWriter } from '@milena/platform';
 import { createMemoryDisk, createSeededRandom, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import type { LogDirectory } from './log-directory';
 import { openLogDirectory } from './open-log-directory';
@@ -106,7 +106,7 @@ describe('log directory', () => {
     }
     await directory.flushAll();
     disk.fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: 'orders-0/', times: 1 });
-    disk.fail({ operation: 'pwrite', code: 'EIO', pathIncludes: 'a-b-12/', times: 1 });
+    disk.fail({ operation: 'open', code: 'EIO', pathIncludes: 'a-b-12/', times: 1 });
     await expect(directory.close(77)).rejects.toMatchObject({ code: 'EIO' });
   });
 
@@ -259,14 +259,14 @@ describe('log directory', () => {
     };
     const directory = await openDirectory(disk, time);
     expect(
-      await openLogDirectory({ diskWriter: undefined, ...options, meter: noMeter, verify: undefined }),
+      await openLogDirectory({ diskWriter: sameThreadWriter, ...options, meter: noMeter, verify: undefined }),
     ).toMatchObject({
       error: { code: 'KAFKA_STORAGE_ERROR' },
     });
     await directory.close();
-    expect((await openLogDirectory({ diskWriter: undefined, ...options, meter: noMeter, verify: undefined })).ok).toBe(
-      true,
-    );
+    expect(
+      (await openLogDirectory({ diskWriter: sameThreadWriter, ...options, meter: noMeter, verify: undefined })).ok,
+    ).toBe(true);
   });
 
   it('modifies nothing when meta.properties fails validation', async () => {
@@ -275,7 +275,7 @@ describe('log directory', () => {
     const random = createSeededRandom(1);
     const verify = () => failure('INCONSISTENT_CLUSTER_ID', 'another cluster');
     const options = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL, verify };
-    expect(await openLogDirectory({ diskWriter: undefined, ...options, meter: noMeter })).toMatchObject({
+    expect(await openLogDirectory({ diskWriter: sameThreadWriter, ...options, meter: noMeter })).toMatchObject({
       error: { code: 'INCONSISTENT_CLUSTER_ID' },
     });
     expect(disk.lock('/data/.lock')).toBeDefined();
@@ -355,9 +355,10 @@ describe('log directory', () => {
     fill(valueOf(directory.getOrCreate(ORDERS, TOPIC_ID)), 3);
     disk.fail({ operation: 'rename', code: 'EIO', pathIncludes: 'orders-0', times: 1 });
     await expect(directory.delete(ORDERS)).rejects.toThrow('EIO');
-    expect(directory.getOrCreate(ORDERS, OTHER_ID)).toMatchObject({ error: { code: 'INCONSISTENT_TOPIC_ID' } });
-    await directory.isolateStray(ORDERS);
-    expect(valueOf(directory.getOrCreate(ORDERS, OTHER_ID)).logEndOffset).toBe(0);
+    expect(() => fill(valueOf(directory.getOrCreate(ORDERS, OTHER_ID)), 1)).toThrow('EIO');
+    disk.crash('keep');
+    const restarted = await openDirectory(disk);
+    expect(restarted.getOrCreate(ORDERS, OTHER_ID)).toMatchObject({ error: { code: 'INCONSISTENT_TOPIC_ID' } });
   });
 
   it("keeps a deleted partition's flush from writing into a new partition of the same name", async () => {
@@ -488,7 +489,8 @@ describe('log directory', () => {
     await time.resolve(directory.close(3));
     const tookMs = time.nowMs() - startedMs;
     expect(tookMs).toBeGreaterThan(100);
-    expect(tookMs).toBeLessThan(1_000);
+    // One log after the other would take over 6 s.
+    expect(tookMs).toBeLessThan(2_000);
     expect(disk.exists('/data/.kafka_cleanshutdown')).toBe(true);
   });
 

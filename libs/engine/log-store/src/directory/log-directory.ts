@@ -216,7 +216,6 @@ export class LogDirectory {
     }
     if (this.#isClosed) return failure('KAFKA_STORAGE_ERROR', `log directory ${this.path} is closed`);
     const name = topicPartitionName(topicPartition);
-    // If renaming a deleted partition's directory failed earlier, this reopens that directory.
     const log = this.#open(`${this.path}/${name}`, { topicPartition, topicId, config });
     this.#logs.set(name, log);
     const assigned = log.assignTopicId(topicId);

@@ -1,5 +1,4 @@
 import { failure, invariant, success, type Offset, type Result, type TimestampMs } from '@milena/model';
-import { DiskError } from '@milena/platform';
 import { setLogStartOffset } from '../log-start';
 import type { LogState } from '../log-state';
 import { countDeletableSegments } from '../retention';
@@ -34,9 +33,10 @@ export function deleteOldSegments(log: LogState, now: TimestampMs, highWatermark
     isUploaded: false,
   });
   if (count === 0 || count < segments.all.length) return deleteFirst(log, count, highWatermark);
-  // The closed segments go first: on a full disk the roll needs their space, and a queued one would hold them back.
+  // The closed segments go first: on a full disk the roll waits for their space, and would hold them back.
   const closed = deleteFirst(log, count - 1, highWatermark);
-  return closed + deleteFirst(log, tryRoll(log, { deletesAll: true }) ? 1 : 0, highWatermark);
+  rollLog(log, { deletesAll: true });
+  return closed + deleteFirst(log, 1, highWatermark);
 }
 
 /** Deletes the first `count` segments for retention, and returns `count`. */
@@ -51,17 +51,6 @@ function deleteFirst(log: LogState, count: number, highWatermark: Offset): numbe
   moveLogStart(log, end);
   dropFirst(log, count);
   return count;
-}
-
-/** Rolls so that the active segment can be deleted. Returns false if the disk has no free space for the roll. */
-export function tryRoll(log: LogState, options: { readonly deletesAll: boolean }): boolean {
-  try {
-    rollLog(log, options);
-    return true;
-  } catch (error) {
-    if (error instanceof DiskError && error.isOutOfSpace) return false;
-    throw error;
-  }
 }
 
 /** Advances the log start offset, and drops the leader epochs below it. */

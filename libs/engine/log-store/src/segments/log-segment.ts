@@ -266,10 +266,7 @@ export class LogSegment {
     if (this.#size > 0) this.#firstTimestamp = (yield* readHeaderAt(this.#file, 0))?.maxTimestamp ?? NO_TIMESTAMP;
   }
 
-  /**
-   * Appends contiguous batches, described by `batches`, in one write. If it throws, the caller must call
-   * `discardUnwritten`.
-   */
+  /** Appends contiguous batches, described by `batches`, in one write. */
   append(bytes: Buffer, batches: readonly SegmentBatch[], indexIntervalBytes: number): void {
     let position = this.#size;
     const end = position + bytes.length;
@@ -279,15 +276,7 @@ export class LogSegment {
       position += batch.sizeInBytes;
     }
     invariant(position === end, 'batch sizes must add up to the number of bytes appended', { position, end });
-    // Update the size last, so that batches whose index entries could not be written are not part of the segment.
     this.#size = end;
-  }
-
-  /**
-   * Truncates what a failed append left in the log file and indexes. `end` is the log end offset before that append.
-   */
-  discardUnwritten(end: Offset): void {
-    if (this.#file.size() > this.#size) this.truncate(this.#size, end);
   }
 
   /** Updates the indexes and the largest timestamp for the batch at `position`. Used for appends and index rebuilds. */
@@ -500,10 +489,10 @@ export class LogSegment {
   }
 
   /** Closes and deletes the renamed files, after any fsync in progress has finished, and in their turn in `queue`. */
-  async remove(queue?: DiskQueue): Promise<void> {
+  async remove(queue: DiskQueue): Promise<void> {
     await this.close();
     const remove = (): void => this.#paths().forEach((path) => this.#disk.removeFile(`${path}${this.#ending}`));
-    return queue === undefined ? remove() : queue.removeInTurn(remove);
+    return queue.removeInTurn(remove);
   }
 
   #paths(): readonly string[] {

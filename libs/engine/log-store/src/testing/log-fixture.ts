@@ -8,7 +8,7 @@ import {
   type TimestampMs,
   type Uuid,
 } from '@milena/model';
-import { noMeter, silentLogger, type Clock, type DiskFile } from '@milena/platform';
+import { noMeter, silentLogger, type Clock, type DiskFile, sameThreadWriter, type Disk } from '@milena/platform';
 import {
   createMemoryDisk,
   createSeededRandom,
@@ -29,6 +29,7 @@ import { findAborted } from '../query-log';
 import { readAtStartup } from '../segments/read-steps';
 import { fetchResult, fetchTail } from '../fetch-records';
 import type { PartitionLog } from '../partition-log';
+import { openQueuedLog } from './index';
 
 /** Partition directory of the log under test. */
 export const DIR = '/data/orders-0';
@@ -71,13 +72,13 @@ export function valueOf<T>(result: Result<T>): T {
   return result.value;
 }
 
-/** Opens the log under test. The default is an unclean shutdown with recovery point 0. */
+/** Opens the log under test, behind a started queue unless `overrides` has one. The default is an unclean shutdown with recovery point 0. */
 export function open(
   disk: MemoryDisk = createMemoryDisk({ clock: stillClock }),
   overrides: Partial<PartitionLogOptions> = {},
 ): PartitionLog {
-  return openPartitionLog({
-    queue: undefined,
+  const { queue } = overrides;
+  const options = {
     timers: undefined,
     recoveryRules: undefined,
     onRecoveryPointLowered() {},
@@ -90,7 +91,8 @@ export function open(
     recoveryPoint: ZERO_OFFSET,
     cleanShutdown: false,
     ...overrides,
-  });
+  };
+  return queue === undefined ? openQueuedLog(options) : openPartitionLog({ ...options, queue });
 }
 
 /** Opens the log directory `/data`, which holds the log under test. */
@@ -102,8 +104,18 @@ export async function openDirectory(
   const random = createSeededRandom(1);
   const base = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL };
   return valueOf(
-    await openLogDirectory({ ...base, diskWriter: undefined, meter: noMeter, verify: undefined, ...overrides }),
+    await openLogDirectory({ ...base, diskWriter: sameThreadWriter, meter: noMeter, verify: undefined, ...overrides }),
   );
+}
+
+/** Returns the disk through which a log sees its files. It does not see names that change on the disk behind it. */
+export const diskOf = (log: PartitionLog): Disk => log['log'].options.disk;
+
+/** Resolves to the code of the error with which the queue of a log has failed, once it has reported its changes. */
+export async function queueFailureOf(log: PartitionLog): Promise<string | undefined> {
+  const { queue } = log['log'];
+  await queue.drained();
+  return queue.failure?.code;
 }
 
 /** Appends `batches` batches of `records` records each in one epoch. */

@@ -5,7 +5,8 @@ import { CorruptBatch } from '../disk-reads/read-verified';
 import { ScanInterrupted } from '../integrity/segment-reader';
 import type { LogState } from '../log-state';
 import { countDeletableSegments, type RetentionInput } from '../retention';
-import { dropFirstSegments, tryRoll } from '../segments/delete-segments';
+import { rollLog } from '../roll-log';
+import { dropFirstSegments } from '../segments/delete-segments';
 import { awaitSteps } from '../segments/read-steps';
 import { producersAt } from './producers-at';
 
@@ -37,8 +38,8 @@ export async function deleteUploadedSegments(
     now,
     isUploaded: true,
   });
-  let count = Math.max(expired, countUpToCorrupt(log, highWatermark));
-  if (count > 0 && count === segments.all.length && !tryRoll(log, { deletesAll: false })) count -= 1;
+  const count = Math.max(expired, countUpToCorrupt(log, highWatermark));
+  if (count > 0 && count === segments.all.length) rollLog(log);
   const first = count > 0 ? segments.all[count] : undefined;
   if (first === undefined) return 0;
   const isDeletable = (): boolean =>

@@ -1,5 +1,5 @@
 import { producerId, timestampMs, type Offset, type RemoteLogState } from '@milena/model';
-import { silentLogger } from '@milena/platform';
+import { silentLogger, type Disk } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
 import { batchesOf, encodeTransactionMarker, type TransactionOutcome } from '@milena/record-batch';
 import { decodeProducerSnapshot } from '../checkpoints/producer-snapshot';
@@ -8,6 +8,7 @@ import { LEADER_EPOCH_FILE } from '../log-flusher';
 import { newPartitionLog } from '../new-partition-log';
 import type { PartitionLog } from '../partition-log';
 import { segmentFileName } from '../segments/segment-files';
+import { openQueuedLog } from '../testing';
 import { compact, TableWriter } from '../testing/keyed-log';
 import {
   at,
@@ -24,6 +25,7 @@ import {
   TOPIC_ID,
   valueOf,
   withFiles,
+  diskOf,
 } from '../testing/log-fixture';
 import type { LocalRetention } from './delete-uploaded-segments';
 import { producersAt } from './producers-at';
@@ -75,7 +77,7 @@ function deleteBelow(log: PartitionLog, end: number, changes: Partial<LocalReten
   });
 }
 
-function removeSnapshots(disk: MemoryDisk, ...offsets: number[]): void {
+function removeSnapshots(disk: Disk, ...offsets: number[]): void {
   for (const each of offsets) disk.removeFile(`${DIR}/${segmentFileName(at(each), 'snapshot')}`);
 }
 
@@ -499,7 +501,8 @@ describe('a tiered log', () => {
   });
 
   it('deletes uploaded segments by the time of their last write if their timestamps are in the future', async () => {
-    const log = threeSegments(createMemoryDisk({ clock: { wallMs: () => timestampMs(NOW - 9) } }));
+    const log = threeSegments(createMemoryDisk());
+    for (const base of [0, 10]) diskOf(log).setModifiedMs(`${DIR}/${logName(base)}`, NOW - 9);
     const limits = { retentionMs: 5, retentionBytes: undefined };
     expect(await deleteBelow(log, 20, { limits, now: timestampMs(NOW - 1) })).toBe(2);
   });
@@ -642,7 +645,7 @@ describe('a tiered log', () => {
     const log = threeSegments(disk);
     disk.flipBits(`${DIR}/${logName(10)}`, BATCH_BYTES - 1, 1);
     valueOf(await log.integrity.scan(at(10), () => Promise.resolve(true)));
-    removeSnapshots(disk, 20);
+    removeSnapshots(diskOf(log), 20);
     expect(await deleteBelow(log, 20, { limits: { retentionMs: undefined, retentionBytes: undefined } })).toBe(0);
   });
 
@@ -659,9 +662,9 @@ describe('a tiered log', () => {
     expect(await log.tiering.deleteUploadedSegments({ ...retention, uploadedEnd: () => at(14) })).toBe(0);
     expect(await deleteBelow(log, 14)).toBe(1);
     const name = `${DIR}/${segmentFileName(at(20), 'snapshot')}`;
-    disk.rename(name, `${DIR}/hidden`);
+    diskOf(log).rename(name, `${DIR}/hidden`);
     expect(await log.tiering.deleteUploadedSegments({ ...retention, uploadedEnd: () => at(20) })).toBe(0);
-    disk.rename(`${DIR}/hidden`, name);
+    diskOf(log).rename(`${DIR}/hidden`, name);
     expect(await log.tiering.deleteUploadedSegments({ ...retention, uploadedEnd: () => at(20) })).toBe(1);
   });
 });
@@ -711,7 +714,9 @@ describe('a restart at the remote end', () => {
       recoveryRules: undefined,
       onRecoveryPointLowered() {},
     };
-    const log = newPartitionLog({ queue: undefined, timers: undefined, ...options, ...place, ...recovery });
+    const log = openQueuedLog({ timers: undefined, ...options, ...place, ...recovery }, (queued) =>
+      newPartitionLog({ ...queued, topicId: TOPIC_ID }),
+    );
     expect(log.tiering.activeSinceMs(at(0))).toBeUndefined();
     await log.tiering.restartAt(await base());
     expect(open(options.disk).logEndOffset).toBe(20);

@@ -1,5 +1,6 @@
 import { crc32c, loadBytes } from '@milena/bytes';
-import { awaitFetch, DEFAULT_LOG_CONFIG, openPartitionLog, type LogFetch, type PartitionLog } from '@milena/log-store';
+import { awaitFetch, DEFAULT_LOG_CONFIG, type LogFetch, type PartitionLog } from '@milena/log-store';
+import { openQueuedLog } from '@milena/log-store/testing';
 import {
   offset,
   randomUuid,
@@ -151,8 +152,7 @@ class TieredPartition {
   ) {
     const { time, topicId, store, reader } = fixture;
     this.#access = { store, partition: { topicId, partition }, signal: new AbortController().signal };
-    this.log = openPartitionLog({
-      queue: undefined,
+    this.log = openQueuedLog({
       timers: undefined,
       disk: createMemoryDisk(),
       clock: time.clock,

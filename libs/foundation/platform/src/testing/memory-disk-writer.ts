@@ -57,6 +57,7 @@ export function createMemoryDiskWriter(options: MemoryDiskWriterOptions): DiskWr
   return {
     target,
     pool,
+    isSameThread: false,
     allocate: (bytes) => Buffer.allocUnsafeSlow(bytes),
     execute(take, done) {
       timers.after(0, () => {

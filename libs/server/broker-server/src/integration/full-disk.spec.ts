@@ -38,21 +38,26 @@ describe('a broker whose disk fills up', () => {
     expect([server.acceptsProduce, fatal]).toEqual([true, []]);
   });
 
-  it('keeps running with intact logs when a write fails with ENOSPC', async () => {
+  it('acknowledges a write that has failed with ENOSPC once it fits, and rejects others meanwhile', async () => {
     const full = await setUp([1]);
-    full.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.log', times: 1 });
+    full.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.log' });
+    const response = full.produce(1, ['waits']);
+    await full.time.advance(LOOK_MS / 2);
     expect((await full.produced(1, ['rejected'])).error).toBe('KAFKA_STORAGE_ERROR');
+    expect(response.outcome).toBeUndefined();
     expect(await full.readable(1)).toEqual(['before']);
-    await full.time.advance(LOOK_MS);
+    full.disk(1).clearFaults();
+    await full.time.advance(2 * LOOK_MS);
+    expect(response.outcome?.error).toBe('NONE');
     expect((await full.produced(1, ['after'])).error).toBe('NONE');
-    expect(await full.readable(1)).toEqual(['before', 'after']);
+    expect(await full.readable(1)).toEqual(['before', 'waits', 'after']);
     expect(full.broker(1).fatal).toEqual([]);
   });
 
-  it('stops with the rollback error, not ENOSPC, when a failed write cannot be rolled back', async () => {
-    const full = await setUp([1], { 'index.interval.bytes': '1' });
-    full.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.index', times: 1 });
-    full.disk(1).fail({ operation: 'truncate', code: 'EIO', pathIncludes: '.log', times: 1 });
+  it('stops with the error of the retry, not ENOSPC, when that fails in another way', async () => {
+    const full = await setUp([1]);
+    for (const code of ['ENOSPC', 'EIO'])
+      full.disk(1).fail({ operation: 'pwrite', code, pathIncludes: '.log', times: 1 });
     expect((await full.produced(1, ['rejected'])).error).toBe('KAFKA_STORAGE_ERROR');
     expect(full.broker(1).fatal).toEqual([expect.objectContaining({ code: 'EIO' })]);
   });
@@ -135,9 +140,9 @@ describe('a broker whose disk fills up', () => {
     full.disk(1).fail({ operation: 'makeDirectory', code: 'ENOSPC', pathIncludes: 'events-0' });
     full.createTopic([1]);
     await full.time.advance(3 * LOOK_MS);
-    expect((await full.produced(1, ['early'])).error).toBe('KAFKA_STORAGE_ERROR');
+    expect((await full.produced(1, ['early'])).error).toBe('REQUEST_TIMED_OUT');
     full.disk(1).clearFaults();
-    await full.time.advance(LOOK_MS);
+    await full.time.advance(2 * LOOK_MS);
     expect((await full.produced(1, ['first'])).error).toBe('NONE');
     expect(full.broker(1).fatal).toEqual([]);
   });
@@ -151,11 +156,12 @@ describe('a log directory that fails in a process with other roles', () => {
     await failing.time.advance(100);
     expect((await failing.produced(1, ['before'])).error).toBe('NONE');
     failing.disk(1).fail({ operation: 'pwrite', code: 'EROFS', pathIncludes: '.log' });
-    expect((await failing.produced(1, ['rejected'])).error).toBe('KAFKA_STORAGE_ERROR');
+    // The follower gets the record from the queue, and commits it as the next leader.
+    expect((await failing.produced(1, ['handed over'])).error).toBe('NONE');
     await failing.time.runUntil(() => failing.partition.leader === 2, 10_000);
     await failing.time.advance(100);
     expect((await failing.produced(2, ['after'])).error).toBe('NONE');
-    expect(await failing.readable(2)).toEqual(['before', 'after']);
+    expect(await failing.readable(2)).toEqual(['before', 'handed over', 'after']);
     const { server, fatal } = failing.broker(1);
     expect(server.directoryFailure).toMatchObject({ code: 'EROFS' });
     expect([server.ready, server.context.logDirectories.describe()[0]?.space, fatal]).toEqual([false, undefined, []]);

@@ -109,7 +109,8 @@ describe('a failed log directory on a broker with several', () => {
     const brokers = await setUp([1, 2]);
     expect((await brokers.produced(1, ['before'])).error).toBe('NONE');
     brokers.disk(1).fail({ operation: 'pwrite', code: 'EIO', pathIncludes: '/b/' });
-    expect((await brokers.produced(1, ['rejected'])).error).toBe('KAFKA_STORAGE_ERROR');
+    // The follower gets the record from the queue, and commits it as the next leader.
+    expect((await brokers.produced(1, ['handed over'])).error).toBe('NONE');
     await brokers.time.runUntil(() => brokers.partition.leader === 2, 10_000);
     await brokers.time.advance(100);
     return brokers;
@@ -118,7 +119,7 @@ describe('a failed log directory on a broker with several', () => {
   it('takes only its own partitions offline, and other brokers lead them', async () => {
     const brokers = await failing();
     expect((await brokers.produced(2, ['after'])).error).toBe('NONE');
-    expect(await brokers.readable(2)).toEqual(['before', 'after']);
+    expect(await brokers.readable(2)).toEqual(['before', 'handed over', 'after']);
     expect(described(brokers, 1)).toEqual(['/data first', '/b failed', '/c']);
     const { server, fatal } = brokers.broker(1);
     expect([server.ready, fatal]).toEqual([true, []]);
@@ -141,7 +142,7 @@ describe('a failed log directory on a broker with several', () => {
     expect(described(brokers, 1)).toEqual(['/data first', '/b events', '/c']);
     brokers.changePartition({ leader: 1 });
     await brokers.time.advance(100);
-    expect(await brokers.readable(1)).toEqual(['before', 'after']);
+    expect(await brokers.readable(1)).toEqual(['before', 'handed over', 'after']);
   });
 
   it('does not replace a re-created topic with its log of the deleted topic when it returns', async () => {

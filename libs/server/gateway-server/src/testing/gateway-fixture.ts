@@ -4,7 +4,14 @@ import type { Rpc } from '@milena/cluster-protocol';
 import { resolveServerConfig } from '@milena/config-schema';
 import type { MetadataRecord } from '@milena/metadata';
 import { failure, success, uuidFromBytes, type Failure, type Result, type Uuid } from '@milena/model';
-import { noMeter, noTracer, type SharedSchemaSource, type TraceContext, type UnaryOutcome } from '@milena/platform';
+import {
+  noMeter,
+  noTracer,
+  type SharedSchemaSource,
+  type TraceContext,
+  type UnaryOutcome,
+  sameThreadWriter,
+} from '@milena/platform';
 import {
   createMemoryDisk,
   createMemoryNetwork,
@@ -61,7 +68,7 @@ export class GatewayFixture {
         ...this.time,
         random,
         disk: createMemoryDisk(),
-        diskWriter: undefined,
+        diskWriter: sameThreadWriter,
         stateStores: createMemoryStateStores(),
         compressor: memoryCompressor,
         logger: createRecordingLogger(),

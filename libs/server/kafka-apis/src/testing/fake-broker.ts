@@ -19,7 +19,7 @@ import {
   type Result,
   type Uuid,
 } from '@milena/model';
-import { noMeter, noTracer, ONLY_TURN, type Tracer, type UnaryOutcome } from '@milena/platform';
+import { noMeter, noTracer, ONLY_TURN, type Tracer, type UnaryOutcome, sameThreadWriter } from '@milena/platform';
 import {
   createMemoryDisk,
   createMemoryStateStores,
@@ -307,7 +307,7 @@ export class FakeBroker {
         timers,
         random,
         disk: createMemoryDisk({ random }),
-        diskWriter: undefined,
+        diskWriter: sameThreadWriter,
         stateStores: createMemoryStateStores(),
         compressor: memoryCompressor,
         logger: this.logger,

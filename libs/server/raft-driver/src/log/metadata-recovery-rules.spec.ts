@@ -1,4 +1,5 @@
-import { DEFAULT_LOG_CONFIG, openPartitionLog } from '@milena/log-store';
+import { DEFAULT_LOG_CONFIG } from '@milena/log-store';
+import { openQueuedLog } from '@milena/log-store/testing';
 import { METADATA_PARTITION, offset, timestampMs, ZERO_OFFSET } from '@milena/model';
 import { silentLogger } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
@@ -10,9 +11,8 @@ const DIR = '/data/__cluster_metadata-0';
 const EPOCHS = [1, 1, 2, 2, 4, 9];
 
 function open(disk: MemoryDisk) {
-  return openPartitionLog({
+  return openQueuedLog({
     disk,
-    queue: undefined,
     clock: createVirtualTime().clock,
     timers: undefined,
     logger: silentLogger,

@@ -4,7 +4,7 @@ import { DriverCluster } from '../testing/driver-cluster';
 
 const DIR = metadataDir('/data');
 /** A write buffer would serve the intact bytes. */
-const UNBUFFERED = { writesInline: true };
+const UNBUFFERED = { bufferBytes: 32 };
 
 /** Flips a bit in the latest snapshot of a running node. */
 function rot(cluster: DriverCluster, nodeId: number): void {
@@ -71,6 +71,7 @@ describe('a snapshot that is corrupted on a running leader', () => {
     const cluster = await behind([1, 2, 3], 3);
     const leader = cluster.active()?.nodeId ?? 0;
     await cluster.snapshot(leader);
+    await cluster.commit('takes the buffer '.repeat(100));
     const before = cluster.snapshotFiles(leader);
     rot(cluster, leader);
     await cluster.run(3, 'voter');

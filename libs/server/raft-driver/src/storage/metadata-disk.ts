@@ -48,7 +48,7 @@ export class MetadataDisk {
     this.options.onFailed(error);
   }
 
-  /** Runs a change. Only one that is executed at once can throw for lack of space: at startup, or without a queue. */
+  /** Runs a change. It can throw for lack of space only at startup, when it is executed at once. */
   #changed<T>(change: () => T): T {
     try {
       return change();

@@ -137,8 +137,6 @@ export interface DriverClusterOptions {
   readonly retention?: Partial<MetadataRetention>;
   /** Disk space reserved for the log on each disk. Default: none. */
   readonly reserveBytes?: number;
-  /** Whether the nodes change their disks on the event loop, as without `Platform.diskWriter`. */
-  readonly writesInline?: boolean;
   /** Replaces the size of the write buffer. */
   readonly bufferBytes?: number;
   /** Called for every message that the network delivers. */
@@ -380,7 +378,7 @@ export class DriverCluster {
       onBlockingRead: (path) => this.blockingReads.push(new Error(path).stack ?? path),
       intercept: (queued, queue) => (this.queues.set(nodeId, queue), queued),
     });
-    return { ...platform, diskWriter: this.options.writesInline === true ? undefined : diskWriter };
+    return { ...platform, diskWriter };
   }
 }
 

@@ -43,23 +43,17 @@ describe('the leader of a mirror partition', () => {
     expect(events).toEqual(['began 10', 'ended 10', 'began 11', 'ended 11']);
   });
 
-  it('finishes an election that a full disk has interrupted, once there is free space', async () => {
+  it('writes what an election has changed on a full disk once there is free space', async () => {
     const topic = await MirroredTopic.on([1]);
     // The partition has no files before its first record.
     topic.disk(1).fail({ operation: 'open', code: 'ENOSPC', pathIncludes: TOPIC.name });
     await topic.elect(1, [1], [mirrorPartitionRecord({ missedEndOffset: offset(7) })]);
-    const replica = replicaOn(topic, 1);
-    let fullSeconds = 0;
-    for (let second = 0; second < 60; second += 1) {
-      await topic.time.advance(1_000);
-      if (replica.directory.diskSpace.isFull) fullSeconds += 1;
-    }
-    expect(replica.role).toBe('follower');
-    // The other partitions of the log directory must stay writable between the attempts.
-    expect(fullSeconds).toBeLessThan(10);
+    await topic.time.advance(5_000);
+    expect(topic.mirror).toMatchObject({ logEndOffset: 7, blocker: 'disk-full' });
     topic.disk(1).clearFaults();
-    await topic.time.advance(30_000);
-    expect(topic.mirror.logEndOffset).toBe(7);
+    await topic.time.advance(5_000);
+    expect(topic.mirror.blocker).toBeUndefined();
+    expect(topic.disk(1).list(replicaOn(topic, 1).log.dir)).toContain('00000000000000000007.log');
   });
 
   it('moves with the leadership, and ends as soon as the topic is writable', async () => {
@@ -77,7 +71,7 @@ describe('the leader of a mirror partition', () => {
     expect(mirror.isCurrent).toBe(false);
   });
 
-  it('appends nothing to a full disk, and reports a write that fails', async () => {
+  it('appends nothing to a full disk, and goes offline after a write that fails', async () => {
     const topic = await MirroredTopic.on([1]);
     await topic.copy(sourceBatch(0, 0));
     const { mirror } = topic;
@@ -87,7 +81,9 @@ describe('the leader of a mirror partition', () => {
     expect(mirror.append(sourceBatch(1, 0))).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
     mirror.partition.log.roll();
     topic.disk(1).fail({ operation: 'rename', code: 'EIO' });
-    expect(mirror.followLogStart(offset(1))).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
+    mirror.followLogStart(offset(1));
+    await topic.time.advance(0);
+    expect(mirror.partition.role).toBe('offline');
   });
 
   it('appends nothing of a response with a corrupt batch', async () => {

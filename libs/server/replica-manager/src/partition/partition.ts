@@ -128,7 +128,7 @@ export class Partition {
     return this.#replica.role;
   }
 
-  /** Whether the last `applyState` must be repeated: after `preparation`, or else when its full disk has free space. */
+  /** Whether the last `applyState` must be repeated after `preparation`. */
   get isInterrupted(): boolean {
     return this.#replica.state.isInterrupted;
   }
@@ -273,7 +273,6 @@ export class Partition {
     if (this.role === 'offline') return;
     const isFull = this.log.failure === undefined && error instanceof DiskError && error.isOutOfSpace;
     if (isFull) this.directory.diskSpace.markFull(error);
-    // Prefer the log's own error: running out of space breaks a log only if the rollback of the write fails too.
     else this.#handle({ kind: 'log-failed', error: this.log.failure ?? error });
   }
 

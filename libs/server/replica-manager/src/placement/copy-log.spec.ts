@@ -1,4 +1,5 @@
-import { DEFAULT_LOG_CONFIG, openPartitionLog, readAtStartup, type PartitionLog } from '@milena/log-store';
+import { DEFAULT_LOG_CONFIG, readAtStartup, type PartitionLog } from '@milena/log-store';
+import { openQueuedLog } from '@milena/log-store/testing';
 import { offset, timestampMs, ZERO_OFFSET } from '@milena/model';
 import { silentLogger } from '@milena/platform';
 import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
@@ -7,8 +8,7 @@ import { sourceBatch } from '../testing/mirrored-topic';
 import { completeCopy, copySlice } from './copy-log';
 
 function openLog(disk: MemoryDisk): PartitionLog {
-  return openPartitionLog({
-    queue: undefined,
+  return openQueuedLog({
     timers: undefined,
     disk,
     clock: createVirtualTime().clock,

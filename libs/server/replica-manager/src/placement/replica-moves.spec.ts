@@ -6,8 +6,11 @@ import { ReplicaFixture } from '../testing/replica-fixture';
 const PARTITION = { topic: TOPIC.name, partition: 0 };
 
 /** Starts one broker with two log directories and a non-empty topic in the first. */
-async function setUp(config: Readonly<Record<string, string>> = {}, writesBehind = false): Promise<ReplicaFixture> {
-  const made = new ReplicaFixture({ directories: ['/data', '/b'], config, writesBehind });
+async function setUp(
+  config: Readonly<Record<string, string>> = {},
+  executor: 'thread' | 'same-thread' = 'same-thread',
+): Promise<ReplicaFixture> {
+  const made = new ReplicaFixture({ directories: ['/data', '/b'], config, executor });
   await made.start(1);
   made.createTopic([1]);
   await made.time.advance(100);
@@ -144,7 +147,7 @@ describe('a replica move between log directories with writer threads', () => {
   }
 
   it('completes under load without a blocking read', async () => {
-    const broker = await setUp({ 'log.dir.write.buffer.bytes': `${1 << 20}` }, true);
+    const broker = await setUp({ 'log.dir.write.buffer.bytes': `${1 << 20}` }, 'thread');
     const values = ['a', 'b', ...['c', 'd', 'e'].map((value) => value.repeat(500_000))];
     for (const value of values.slice(2)) await broker.produced(1, [value]);
     broker.kill(1, 'process');
@@ -163,7 +166,7 @@ describe('a replica move between log directories with writer threads', () => {
   });
 
   it('acknowledges what the stalled source lacks only once the future log is renamed on disk', async () => {
-    const broker = await setUp({}, true);
+    const broker = await setUp({}, 'thread');
     broker.writer(1).pause();
     const response = broker.produce(1, ['c']);
     freezeAtSwitch(broker);
@@ -181,7 +184,7 @@ describe('a replica move between log directories with writer threads', () => {
 
   it('does not take back an acknowledgement above the high watermark', async () => {
     const config = { 'replica.alter.log.dirs.io.max.bytes.per.second': '100' };
-    const broker = new ReplicaFixture({ directories: ['/data', '/b'], config, writesBehind: true });
+    const broker = new ReplicaFixture({ directories: ['/data', '/b'], config, executor: 'thread' });
     for (const id of [1, 2]) await broker.start(id);
     broker.createTopic([1, 2]);
     await broker.time.advance(100);
@@ -197,7 +200,7 @@ describe('a replica move between log directories with writer threads', () => {
   });
 
   it('back to the source waits until the stalled target has replaced the old log', async () => {
-    const broker = await setUp({}, true);
+    const broker = await setUp({}, 'thread');
     freezeAtSwitch(broker);
     place(broker, '/b');
     await broker.time.advance(100);
@@ -210,7 +213,7 @@ describe('a replica move between log directories with writer threads', () => {
   });
 
   it('retains the old log while the target is full after the switch', async () => {
-    const broker = await setUp({}, true);
+    const broker = await setUp({}, 'thread');
     const { logs } = directoriesOf(broker)[1]!;
     const promote = logs.promoteFuture.bind(logs);
     logs.promoteFuture = (...args) => {

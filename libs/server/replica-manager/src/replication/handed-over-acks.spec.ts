@@ -5,7 +5,7 @@ const FAILOVER_MS = 8_000;
 const HANDOVER_MS = 3_000;
 
 async function setUp(replicas: readonly number[], minIsr = '2') {
-  const fixture = new ReplicaFixture({ writesBehind: true });
+  const fixture = new ReplicaFixture({ executor: 'thread' });
   await fixture.start(1, 2, 3);
   fixture.createTopic(replicas, {}, { 'min.insync.replicas': minIsr });
   await fixture.time.advance(100);

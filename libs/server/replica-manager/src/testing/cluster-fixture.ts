@@ -13,6 +13,7 @@ import {
   type Platform,
   type TraceContext,
   type Tracer,
+  sameThreadWriter,
 } from '@milena/platform';
 import {
   createMemoryDisk,
@@ -72,9 +73,9 @@ export interface ClusterFixtureOptions {
   /** Log directories of each broker, all on one disk. The first one holds the coordinators' state. */
   readonly directories?: readonly string[];
   readonly syncLatencyMs?: { readonly min: number; readonly max: number };
-  /** Whether each log directory has a writer thread, as in a real broker. By default files are written at once. */
-  readonly writesBehind?: boolean;
-  /** With `writesBehind`, the number of files of segments that a broker holds open. Default 1000. */
+  /** What executes the queues of the log directories: a simulated thread, or by default the same one. */
+  readonly executor?: 'thread' | 'same-thread';
+  /** With the executor `thread`, the number of files of segments that a broker holds open. Default 1000. */
   readonly filesMax?: number;
 }
 
@@ -180,15 +181,14 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
       ...processTime,
       random,
       disk,
-      // Only the log directories get one.
-      diskWriter: undefined,
+      diskWriter: sameThreadWriter,
       stateStores,
       compressor: this.compressor,
       logger,
       tracer: this.options.tracerOf?.(id) ?? noTracer,
       meter: this.options.meter ?? noMeter,
     };
-    const diskWriter = this.options.writesBehind === true ? this.#diskWriter(id, platform) : undefined;
+    const diskWriter = this.options.executor === 'thread' ? this.#diskWriter(id, platform) : sameThreadWriter;
     const opened = await this.#openDirectories({ ...platform, diskWriter }, directoryId);
     const host = process.server(9094);
     const fatal: Error[] = [];
@@ -237,7 +237,7 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
     return broker;
   }
 
-  /** The writer thread of a log directory, with `writesBehind`. Pausing it freezes that directory. */
+  /** The writer thread of a log directory, with the executor `thread`. Pausing it freezes that directory. */
   writer(id: number, path = DATA): PausableTimers {
     const writer = this.#writers.get(`${id}:${path}`);
     if (writer === undefined) throw new Error(`broker ${id} has no writer for ${path}`);

@@ -5,7 +5,7 @@ import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
 import { createActiveControllerChannel } from '@milena/controller-client';
 import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@milena/log-store';
 import { NO_EPOCH, offset, uuidFromBytes, type Endpoint, type Offset, type Uuid } from '@milena/model';
-import { noMeter, type CallOrigin, type Disk, type Platform } from '@milena/platform';
+import { noMeter, type CallOrigin, type Disk, type Platform, sameThreadWriter } from '@milena/platform';
 import {
   createMemoryDisk,
   createMemoryNetwork,
@@ -130,7 +130,7 @@ export class ZookeeperModeFixture {
     const logger = createRecordingLogger();
     const random = createSeededRandom(1000 * this.#incarnations + id);
     const outputs = { logger, tracer: this.tracer.of(`broker ${id}`), meter: noMeter };
-    const storage = { disk, diskWriter: undefined, stateStores: createMemoryStateStores() };
+    const storage = { disk, diskWriter: sameThreadWriter, stateStores: createMemoryStateStores() };
     const platform: Platform = { ...time, ...outputs, ...storage, random, compressor: memoryCompressor };
     const opening = openLogDirectory({ ...platform, path: '/data', config: DEFAULT_LOG_CONFIG, verify: undefined });
     const opened = await this.time.resolve(opening);

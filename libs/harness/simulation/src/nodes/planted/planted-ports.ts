@@ -73,12 +73,10 @@ export type PortBug =
 export function plantInPlatform(platform: Platform, bug: PortBug | undefined): Platform {
   const { disk, diskWriter } = platform;
   if (bug === 'logs are not checked after a crash') createCleanShutdownFile(disk);
-  const planted: Platform['diskWriter'] =
-    diskWriter &&
-    ((root) => {
-      const writer = diskWriter(root);
-      return { ...writer, intercept: (queued, queue) => plantInDisk(writer.intercept?.(queued, queue) ?? queued, bug) };
-    });
+  const planted: Platform['diskWriter'] = (root) => {
+    const writer = diskWriter(root, disk);
+    return { ...writer, intercept: (queued, queue) => plantInDisk(writer.intercept?.(queued, queue) ?? queued, bug) };
+  };
   return { ...platform, disk: plantInDisk(disk, bug), diskWriter: planted };
 }
 

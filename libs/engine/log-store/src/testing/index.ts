@@ -1,0 +1,25 @@
+import { openDiskQueue } from '@milena/disk-queue';
+import { sameThreadWriter } from '@milena/platform';
+import { createVirtualTime } from '@milena/platform/testing';
+import { parentDirectory } from '../checkpoints/small-file';
+import { openPartitionLog } from '../open-partition-log';
+import type { PartitionLog } from '../partition-log';
+import type { PartitionLogOptions } from '../partition-log-types';
+
+/** Opens a log as its owner does: recovery runs on a new queue, which then starts. The same thread executes its changes. */
+export function openQueuedLog(
+  options: Omit<PartitionLogOptions, 'queue'>,
+  openLog: (queued: PartitionLogOptions) => PartitionLog = openPartitionLog,
+): PartitionLog {
+  const { disk, dir, clock, logger, timers = createVirtualTime().timers } = options;
+  const root = parentDirectory(dir);
+  if (!disk.exists(root)) {
+    disk.makeDirectory(root);
+    void disk.fsyncDirectory(parentDirectory(root));
+  }
+  const ports = { disk, diskWriter: sameThreadWriter, clock, timers, logger };
+  const queued = openDiskQueue(ports, { root, bufferBytes: 1024 * 1024 });
+  const log = openLog({ ...options, ...queued });
+  queued.queue.start();
+  return log;
+}
