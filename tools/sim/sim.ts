@@ -178,14 +178,12 @@ async function runSeeds(tasks: SeedTask[], rareStates: Simulation['RARE_STATES']
   const started = performance.now();
   const reach = new Reach(rareStates);
   const totals = { seeds: 0, simulatedMs: 0, acknowledged: 0, bitFlips: 0, violations: 0 };
-  const blockingReads = new Set<string>();
   const take = (task: SeedTask, report: ReportOf<SeedTask>) => {
     totals.seeds += 1;
     totals.simulatedMs += report.simulatedMs;
     totals.acknowledged += report.acknowledged;
     totals.bitFlips += report.bitFlips ?? 0;
     reach.add(report);
-    for (const site of report.blockingReads) blockingReads.add(site);
     if (report.violation === undefined) return;
     totals.violations += 1;
     printFailure(task, report.violation);
@@ -194,7 +192,6 @@ async function runSeeds(tasks: SeedTask[], rareStates: Simulation['RARE_STATES']
   await runAll(tasks, take);
   const seconds = (performance.now() - started) / 1000;
   const isAllReached = reach.report();
-  for (const site of [...blockingReads].sort()) console.log(`blocking read: ${site}`);
   if (totals.bitFlips > 0) console.log(`${totals.bitFlips} bits flipped in closed segments`);
   const speed = Math.round(totals.simulatedMs / 1000 / seconds);
   console.log(

@@ -36,6 +36,4 @@ export interface CrashTask extends Logging {
 
 export type Task = SeedTask | CrashTask;
 
-export type ReportOf<Each extends Task> = (Each extends CrashTask
-  ? CrashReport
-  : SeedReport & { blockingReads: string[] }) & { log?: string[] };
+export type ReportOf<Each extends Task> = (Each extends CrashTask ? CrashReport : SeedReport) & { log?: string[] };

@@ -1,6 +1,5 @@
 // Worker of tools/sim: runs the seeds that it receives, one at a time, and returns their reports.
 import { createRequire } from 'node:module';
-import { getCallSites } from 'node:util';
 import type { LogLine, RunOptions } from '@milena/simulation';
 import { PATCHED_BUGS } from './patched-sources.ts';
 import type { CrashTask, Logging, SeedTask, Simulation, Task } from './tasks.ts';
@@ -14,8 +13,6 @@ const { runSeed, CRASH_SCENARIOS, countEffects, playCrash }: Simulation = create
 );
 const LEVELS = ['debug', 'info', 'warn', 'error'];
 const LINES_MAX = 200;
-/** The frames that are searched for a blocking `pread`, and how many of its callers are printed. */
-const CALL_SITE = { framesMax: 24, callersMax: 6 };
 /** Most buffers of a run are small, and slicing them from a pool costs a third of a separate allocation. */
 Buffer.poolSize = 128 * 1024;
 
@@ -55,16 +52,14 @@ async function playSeed(
   { profile, seed, plantedBug, script, writes, withChoices }: SeedTask,
   onLog: Pick<RunOptions, 'onLog'>,
 ) {
-  const blockingReads = new Set<string>();
   const options = {
-    onBlockingRead: () => void blockingReads.add(callersOfPread()),
     ...(plantedBug !== undefined && activePatch === undefined && { plantedBug }),
     ...(script !== undefined && { script }),
     ...(writes !== undefined && { writes }),
     ...onLog,
   };
   const { choices, ...report } = await runSeed(profile, seed, options);
-  return { ...report, blockingReads: [...blockingReads], ...(withChoices && { choices }) };
+  return { ...report, ...(withChoices && { choices }) };
 }
 
 /** Names the functions on the stack above `pread`. Formatting `Error.stack` with source maps would be too slow. */

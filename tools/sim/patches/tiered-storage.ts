@@ -55,7 +55,8 @@ export const TIERED_STORAGE_BUGS: PatchedBug[] = [
   tiering('KAFKA-17801 an index lacks the aborts whose marker comes later', {
     file: 'upload-source.ts',
     find: 'await awaitSteps(readStable(log, () => findAborted(log, from, endOffset)))',
-    replace: '(await awaitSteps(readStable(log, () => findAborted(log, from, endOffset)))).filter(({ lastOffset }) => lastOffset < endOffset)',
+    replace:
+      '(await awaitSteps(readStable(log, () => findAborted(log, from, endOffset)))).filter(({ lastOffset }) => lastOffset < endOffset)',
   }),
   tiering('KAFKA-20732 size retention counts uploaded local segments twice', {
     file: 'remote-log-leader.ts',

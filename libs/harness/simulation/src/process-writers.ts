@@ -12,6 +12,7 @@ import type { QueuedWrites } from './queued-writes';
 import type { World } from './world';
 
 const EXECUTED = 'W2 the writer executes what was queued';
+const NEVER_BLOCKS = 'W3 only the startup waits for a read';
 /** The least time between two comparisons of a tree with its expected files. */
 const COMPARE_EVERY_MS = 100;
 
@@ -68,7 +69,7 @@ export class ProcessWriters {
         : this.#createWriter(settings, onBatch);
     return {
       ...writer,
-      onBlockingRead: () => world.onBlockingRead?.(),
+      onBlockingRead: (path) => world.report(NEVER_BLOCKS, new Error(`${host}: a read of ${path}`).stack ?? path),
       intercept: (queued, progress) => {
         queue = progress;
         const trees = [{ expected, queue }, ...this.#trees];

@@ -26,7 +26,6 @@ export interface World {
   readonly choices: Choices;
   /** The settings of the writer threads; undefined if the processes write on their event loops. */
   readonly queuedWrites: QueuedWrites | undefined;
-  readonly onBlockingRead: WorldOptions['onBlockingRead'];
   readonly network: MemoryNetwork;
   readonly hash: EventHash;
   /** Logger of all nodes; its lines carry virtual time. */
@@ -63,12 +62,10 @@ export interface WorldOptions {
   readonly script?: Script;
   /** Default: the seed decides. A script has its own setting. */
   readonly writes?: WriteMode;
-  /** Called within each `pread` that makes a process with writer threads wait for its disk. */
-  readonly onBlockingRead?: () => void;
 }
 
 /** Creates a world that is fully determined by its seed and optional script. */
-export function createWorld(seed: number, { onLog, script, writes, onBlockingRead }: WorldOptions = {}): World {
+export function createWorld(seed: number, { onLog, script, writes }: WorldOptions = {}): World {
   const time = createVirtualTime();
   const random = createSeededRandom(seed);
   const hash = new EventHash();
@@ -100,7 +97,6 @@ export function createWorld(seed: number, { onLog, script, writes, onBlockingRea
     random,
     choices,
     queuedWrites: drawQueuedWrites(random.fork('queued writes'), choices, writes),
-    onBlockingRead,
     network,
     hash,
     logger,
