@@ -2,7 +2,7 @@
 //   dist/apps/<app>/main.js      configures V8 heap growth (decision 52), turns its compile cache on, then loads the program;
 //                                kept apart because both work only for what comes after
 //   dist/apps/<app>/program.js   everything of ours, as CommonJS, with a source map
-//   dist/apps/<app>/schema-worker.js   the schema parsers, in the apps that contain the schema engine
+//   dist/apps/<app>/*-worker.js the worker threads that the app starts: the schema parsers, the writer of a log directory
 //   dist/apps/<app>/console/     the web console, in the apps that contain an admin gateway
 //   dist/apps/milena/systemd/    docker/systemd, which `milena cluster init` copies into the directory of each host
 //   dist/apps/<app>/LICENSE      and THIRD-PARTY-NOTICES.txt, for the packages in these bundles
@@ -16,8 +16,8 @@ import { currentInputs, inputsFileOf, inputsOf } from './bundle-inputs.ts';
 import { buildConsole } from './console.ts';
 import { externalPackages } from './external-packages.ts';
 import { writeLicenseFiles } from './license-files.ts';
-import { buildSchemaWorker, needsSchemaWorker, SCHEMA_WORKER_FILE } from './schema-worker.ts';
 import { SERVICES } from './services.ts';
+import { buildWorker, workersOf } from './workers.ts';
 
 const FORBIDDEN = [/\.spec\.ts$/, /\/testing\//, /^node_modules\/(?:@swc|jest|fast-check|typescript)\b/, /\.node$/];
 /** Checked here and not by the lint, whose project graph also counts the brokers that specs of a controller's libs start. */
@@ -27,7 +27,7 @@ const allInputs = currentInputs();
 
 const APPS_WITH_CONSOLE = ['admin-gateway', 'milena'];
 let consoleBuild: ReturnType<typeof buildConsole> | undefined;
-let schemaWorkerBuild: ReturnType<typeof buildSchemaWorker> | undefined;
+const workerBuilds = new Map<string, Awaited<ReturnType<typeof buildWorker>>>();
 
 /**
  * The text of main.js. Old versions of Node must be able to parse it. SIGHUP must not stop a service even while it
@@ -77,13 +77,6 @@ async function writeConsole(directory: string) {
   return metafile;
 }
 
-/** Writes the worker of the schema engine into `directory`, and returns esbuild's metafile. */
-async function writeSchemaWorker(directory: string) {
-  const { text, metafile } = await (schemaWorkerBuild ??= buildSchemaWorker());
-  replaceFile(join(directory, SCHEMA_WORKER_FILE), text);
-  return metafile;
-}
-
 function writeSystemdFiles(directory: string) {
   const source = join(root, 'docker', 'systemd');
   mkdirSync(directory, { recursive: true });
@@ -116,7 +109,12 @@ async function bundle(projectRoot: string) {
   if (strays.length > 0) throw new Error(`${name}: does not belong into a bundle: ${strays.join(', ')}`);
   const metafiles = [metafile];
   if (APPS_WITH_CONSOLE.includes(name)) metafiles.push(await writeConsole(join(root, directory, 'console')));
-  if (needsSchemaWorker(metafile)) metafiles.push(await writeSchemaWorker(join(root, directory)));
+  for (const file of workersOf(metafile)) {
+    const worker = workerBuilds.get(file) ?? (await buildWorker(file));
+    workerBuilds.set(file, worker);
+    replaceFile(join(root, directory, file), worker.text);
+    metafiles.push(worker.metafile);
+  }
   if (name === 'milena') writeSystemdFiles(join(root, directory, 'systemd'));
   const packages = writeLicenseFiles(join(root, directory), metafiles);
   // `npm start` on a fresh clone builds without the devDependencies.

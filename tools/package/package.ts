@@ -5,7 +5,7 @@ import { build, transform, type Plugin } from 'esbuild';
 import typescript from 'typescript';
 import { root } from '../runtime/bootstrap.mjs';
 import { writeLicenseFiles } from '../build/license-files.ts';
-import { buildSchemaWorker, needsSchemaWorker, SCHEMA_WORKER_FILE } from '../build/schema-worker.ts';
+import { buildWorker, workersOf } from '../build/workers.ts';
 import { repositoryField } from './repository-field.ts';
 
 const app = join(root, 'apps', 'milena-kafka');
@@ -75,9 +75,9 @@ const { version } = JSON.parse(read(root, 'package.json'));
 const manifest = JSON.parse(read(app, 'published', 'manifest.json'));
 write('package.json', JSON.stringify({ version, ...manifest, ...repositoryField(process.env) }, null, 2));
 const metafiles = [metafile];
-if (needsSchemaWorker(metafile)) {
-  const worker = await buildSchemaWorker();
-  write(SCHEMA_WORKER_FILE, await compact(worker.text));
+for (const file of workersOf(metafile)) {
+  const worker = await buildWorker(file);
+  write(file, await compact(worker.text));
   metafiles.push(worker.metafile);
 }
 writeLicenseFiles(directory, metafiles);

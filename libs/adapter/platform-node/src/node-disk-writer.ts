@@ -1,6 +1,7 @@
 /// <reference lib="es2024.sharedmemory" />
 import { statSync } from 'node:fs';
 import { readdir, statfs } from 'node:fs/promises';
+import { join } from 'node:path';
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
 import {
   DiskError,
@@ -15,79 +16,16 @@ import {
 import { diskCall, diskError } from './disk-call';
 import { FILE_MODE, openFlags, spaceOf, nodeDisk } from './node-disk';
 import { NodeFile } from './node-file';
-
-/** The numbers by which a batch describes each of its changes: the kind, a descriptor and up to four arguments. */
-const FIELDS = 6;
-/** The changes of one batch. The rest of a longer one follows at once. */
-const CHANGES_MAX = 4096;
-const KINDS: readonly DiskChange['kind'][] = [
-  'pwrite',
-  'open',
-  'truncate',
-  'close',
-  'rename',
-  'setModifiedMs',
-  'makeDirectory',
-  'makeReadOnly',
-  'removeFile',
-  'removeDirectory',
-];
-/** The indexes in the shared state: whose turn it is, the changes to execute or executed, and whether a message waits. */
-const STATE = { turn: 0, count: 1, hasMessage: 2 } as const;
-const TURN = { loop: 0, thread: 1, end: 2 } as const;
-/** Stands for the descriptor of a file that could not be opened. A lower number n refers to change -2 - n of the batch. */
-const NO_DESCRIPTOR = -1;
-
-/**
- * Source code of the writer thread. It is a string so that it needs no separate bundle. A batch of writes travels in shared
- * memory alone, because a message costs the event loop more than the system calls that it saves.
- */
-const PROGRAM = `
-  const fs = require('node:fs');
-  const { receiveMessageOnPort, workerData: { state, fields, port } } = require('node:worker_threads');
-  const buffers = [];
-  let paths = [];
-  const calls = {
-    pwrite(fd, at) {
-      const buffer = buffers[fields[at]], start = fields[at + 1], length = fields[at + 2], position = fields[at + 3];
-      for (let done = 0; done < length;) done += fs.writeSync(fd, buffer, start + done, length - done, position + done);
-    },
-    open: (fd, at) => (fields[at - 1] = fs.openSync(paths[fields[at]], fields[at + 1], ${FILE_MODE})),
-    truncate: (fd, at) => fs.ftruncateSync(fd, fields[at]),
-    close: (fd) => fd >= 0 && fs.closeSync(fd),
-    rename: (fd, at) => fs.renameSync(paths[fields[at]], paths[fields[at + 1]]),
-    setModifiedMs: (fd, at) => fs.utimesSync(paths[fields[at]], new Date(fields[at + 1]), new Date(fields[at + 1])),
-    makeDirectory: (fd, at) => fs.mkdirSync(paths[fields[at]], { recursive: true }),
-    makeReadOnly: (fd, at) => fs.chmodSync(paths[fields[at]], 0o444),
-    removeFile(fd, at) {
-      try { fs.unlinkSync(paths[fields[at]]); } catch (error) { if (error.code !== 'ENOENT') throw error; }
-    },
-    removeDirectory: (fd, at) => fs.rmSync(paths[fields[at]], { recursive: true, force: true }),
-  };
-  const callOfKind = ${JSON.stringify(KINDS)}.map((kind) => calls[kind]);
-  for (;;) {
-    while (Atomics.load(state, ${STATE.turn}) === ${TURN.loop}) Atomics.wait(state, ${STATE.turn}, ${TURN.loop});
-    if (Atomics.load(state, ${STATE.turn}) === ${TURN.end}) break;
-    if (state[${STATE.hasMessage}] === 1) {
-      const { message } = receiveMessageOnPort(port);
-      buffers.push(...message.buffers.map((memory) => new Uint8Array(memory)));
-      paths = message.paths;
-    }
-    let count = 0;
-    state[${STATE.hasMessage}] = 0;
-    try {
-      for (; count < state[${STATE.count}]; count += 1) {
-        const at = count * ${FIELDS}, given = fields[at + 1];
-        callOfKind[fields[at]](given < ${NO_DESCRIPTOR} ? fields[(-2 - given) * ${FIELDS} + 1] : given, at + 2);
-      }
-    } catch ({ code }) {
-      port.postMessage(/^E[A-Z]+$/.test(code) ? code : 'EIO');
-      state[${STATE.hasMessage}] = 1;
-    }
-    state[${STATE.count}] = count;
-    Atomics.store(state, ${STATE.turn}, ${TURN.loop});
-    Atomics.notify(state, ${STATE.turn});
-  }`;
+import {
+  CHANGES_MAX,
+  FIELDS,
+  KINDS,
+  NO_DESCRIPTOR,
+  STATE,
+  TURN,
+  type WriterData,
+  type WriterMessage,
+} from './writer-thread/batch-layout';
 
 /** The batch that the thread executes. */
 interface Batch {
@@ -106,7 +44,7 @@ export class NodeDiskWriter implements DiskWriter {
   readonly #fields = new Float64Array(new SharedArrayBuffer(CHANGES_MAX * FIELDS * Float64Array.BYTES_PER_ELEMENT));
   readonly #bufferIds = new Map<Buffer, number>();
   /** The buffers and paths that the next message brings to the thread. */
-  #message = { buffers: new Array<ArrayBufferLike>(), paths: new Array<string>() };
+  #message: WriterMessage = { buffers: [], paths: [] };
   #thread: { readonly worker: Worker; readonly port: MessagePort } | undefined;
   #batch: Batch | undefined;
 
@@ -191,10 +129,10 @@ export class NodeDiskWriter implements DiskWriter {
   /** An error of the thread itself has no listener, and so ends the process. */
   #start(): { readonly worker: Worker; readonly port: MessagePort } {
     const { port1, port2 } = new MessageChannel();
-    const worker = new Worker(PROGRAM, {
-      eval: true,
+    const workerData: WriterData = { state: this.#state, fields: this.#fields, port: port2, fileMode: FILE_MODE };
+    const worker = new Worker(join(__dirname, 'disk-worker.js'), {
       name: `writer of ${this.root}`,
-      workerData: { state: this.#state, fields: this.#fields, port: port2 },
+      workerData,
       transferList: [port2],
       env: {},
       execArgv: [],

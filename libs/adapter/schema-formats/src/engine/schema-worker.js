@@ -3,6 +3,6 @@
 const { compileFunction } = require('node:vm');
 // No bundle contains this file, so the lib does not depend on the tools.
 // nx-ignore-next-line
-const { buildSchemaWorker } = require('../../../../../tools/build/schema-worker.ts');
+const { buildWorker } = require('../../../../../tools/build/workers.ts');
 
-void buildSchemaWorker().then(({ text }) => compileFunction(text, ['require'])(require));
+void buildWorker('schema-worker.js').then(({ text }) => compileFunction(text, ['require'])(require));

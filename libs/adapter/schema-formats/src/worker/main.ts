@@ -1,4 +1,4 @@
-// The entry point of the worker thread. tools/build/schema-worker.ts bundles it into schema-worker.js.
+// The entry point of the worker thread. tools/build/workers.ts bundles it into schema-worker.js.
 import { serveFormats } from './serve-formats';
 
 serveFormats({
