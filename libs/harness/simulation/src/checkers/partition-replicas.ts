@@ -6,23 +6,19 @@ import type { World } from '../world';
 import { comparableParts } from './compacted-logs';
 import { checkLogMatching } from './log-matching';
 
-/** Whether the log start offset of a replica may have been above a batch that is in its files again. */
-type MayHaveReturned = (log: PartitionLog, batch: BatchMark) => boolean;
-
 /**
  * Checks log matching (P4) and the leader epoch caches (P6) on the files of running brokers. A cache need not have the
- * epoch of a batch below the log start offset, nor of one that `mayHaveReturned`: the start can move back, but not the cache.
+ * epoch of a batch below the log start offset, nor of one whose epoch a tiered log has yet to download.
  */
 export function checkReplicasMatch(
   world: World,
   brokers: readonly BrokerNode[],
   partitions: readonly TopicPartition[],
-  mayHaveReturned: MayHaveReturned = () => false,
 ): void {
   for (const partition of partitions) {
     const replicas = replicasOf(brokers, partition);
     checkLogMatching(world, replicas);
-    checkEpochCaches(world, { brokers, partition, replicas }, mayHaveReturned);
+    checkEpochCaches(world, { brokers, partition, replicas });
   }
 }
 
@@ -33,23 +29,22 @@ function checkEpochCaches(
     partition,
     replicas,
   }: { brokers: readonly BrokerNode[]; partition: TopicPartition; replicas: ReadonlyMap<string, readonly BatchMark[]> },
-  mayHaveReturned: MayHaveReturned,
 ): void {
   for (const broker of brokers) {
     const log = broker.replica(partition);
     if (log === undefined || log.failure !== undefined) continue;
-    const wrong = replicas.get(broker.host)?.find((batch) => hasWrongEpoch(log, batch, mayHaveReturned));
+    const wrong = replicas.get(broker.host)?.find((batch) => hasWrongEpoch(log, batch));
     if (wrong === undefined) continue;
     const text = `the batch at ${wrong.baseOffset} has epoch ${wrong.epoch}, but the cache has ${log.epochAt(offset(wrong.lastOffset))}`;
     world.report('P6 leader epoch cache matches the log', `${broker.host} ${topicPartitionName(partition)}: ${text}`);
   }
 }
 
-function hasWrongEpoch(log: PartitionLog, batch: BatchMark, mayHaveReturned: MayHaveReturned): boolean {
+function hasWrongEpoch(log: PartitionLog, batch: BatchMark): boolean {
   const first = offset(Math.min(Math.max(batch.baseOffset, log.logStartOffset), batch.lastOffset));
   const cached = log.epochAt(first);
   if (cached !== NO_EPOCH) return cached !== batch.epoch;
-  return first >= log.logStartOffset && !mayHaveReturned(log, batch);
+  return first >= log.logStartOffset && !(log.isTiered && log.tiering.lacksEpochs);
 }
 
 /** Checks log matching (P4) for compacted partitions, on the batches that all replicas still have, and P6. */
@@ -61,7 +56,7 @@ export function checkCompactedReplicasMatch(
   for (const partition of partitions) {
     const replicas = replicasOf(brokers, partition);
     checkLogMatching(world, comparableParts(replicas));
-    checkEpochCaches(world, { brokers, partition, replicas }, () => false);
+    checkEpochCaches(world, { brokers, partition, replicas });
   }
 }
 

@@ -206,9 +206,7 @@ class TieredStorageCluster {
     const { brokers } = this.#nodes;
     this.checkers.checkObjects();
     this.checkers.checkRestore();
-    checkReplicasMatch(this.world, brokers, this.traffic.partitions, (log, { baseOffset }) =>
-      this.checkers.replicas.mayHaveDeleted(log, baseOffset),
-    );
+    checkReplicasMatch(this.world, brokers, this.traffic.partitions);
     for (const node of brokers) {
       const image = node.image();
       if (image !== undefined) this.#quorum.truth.checkImage(node.host, image);

@@ -80,16 +80,10 @@ export class MirrorCheckers {
   checkReplicas(): void {
     const { world, mirror } = this;
     for (const [topicId, histories] of [...this.#mirrors, ...this.#deletedMirrors]) {
-      const isDeleted = this.#deletedMirrors.has(topicId);
-      for (const {
-        options: { partition, source },
-        logStartMax,
-      } of histories) {
+      for (const { partition, source } of histories.map(({ options }) => options)) {
         const brokers = mirror.brokers.filter((broker) => broker.replica(partition)?.topicId === topicId);
-        // The log start offset of a deleted topic is no longer observed, and follows that of its source.
-        const deletedEnd = isDeleted ? source.logStartMax : logStartMax;
         if (source.isCompacted) checkCompactedReplicasMatch(world, brokers, [partition]);
-        else checkReplicasMatch(world, brokers, [partition], (_, { baseOffset }) => baseOffset < deletedEnd);
+        else checkReplicasMatch(world, brokers, [partition]);
       }
     }
   }

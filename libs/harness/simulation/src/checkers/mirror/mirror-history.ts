@@ -34,8 +34,6 @@ export class MirrorHistory {
   committed: MirrorBatch | undefined;
   /** The highest high watermark so far. */
   highWatermarkMax = 0;
-  /** The highest log start offset of any replica so far. */
-  logStartMax = 0;
   /** The highest log start offset of a leader since the last truncation. */
   deletedEnd = 0;
   /** The topic's first writable leader epoch; Infinity while it is read-only. */
@@ -186,7 +184,6 @@ export class MirrorHistory {
 
   #checkLogStart({ host, logStart }: ReplicaView): void {
     const { source, hasRetention } = this.options;
-    this.logStartMax = Math.max(this.logStartMax, logStart);
     if (logStart <= source.logStartMax || (hasRetention && this.firstWritableEpoch < Infinity)) return;
     this.report(MIRROR.deletions, `${host} has log start offset ${logStart}, but the source ${source.logStartMax}`);
   }

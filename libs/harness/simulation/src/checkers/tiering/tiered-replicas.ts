@@ -44,9 +44,6 @@ export interface LocalRange {
 
 /** A replica's log at the last check. */
 interface SeenLog {
-  /** The log end offset when the log was first seen, and its highest log start offset since. */
-  readonly openedEnd: number;
-  logStartMax: number;
   logStart: number;
   localStart: number;
   end: number;
@@ -93,15 +90,7 @@ export class TieredReplicas {
         this.#markRestart(log, seen, isLeader);
       }
       Object.assign(seen, { logStart, localStart, end, truncations });
-      seen.logStartMax = Math.max(seen.logStartMax, logStart);
     }
-  }
-
-  /** Whether the start of a log has been above `at`, or may have been before its broker restarted. */
-  mayHaveDeleted(log: TieredLog, at: number): boolean {
-    const { openedEnd = Infinity, logStartMax = 0 } = this.#seen.get(log) ?? {};
-    const history = this.options.historyOf(log.topicId ?? '', log.topicPartition.partition);
-    return at < logStartMax || (at < openedEnd && history?.isPossibleLogStart(at + 1) === true);
   }
 
   /** Returns what these brokers have on their disks, or had when they last ran. */
@@ -111,8 +100,6 @@ export class TieredReplicas {
 
   #track(log: TieredLog, history: PartitionHistory, nodeId: number): SeenLog {
     const seen = {
-      openedEnd: log.logEndOffset,
-      logStartMax: 0,
       logStart: 0,
       localStart: 0,
       end: -1,
