@@ -35,6 +35,8 @@ export async function compareLevels(
   const levels = new Map<string, number>();
   for (const file of files) {
     let raisesLevel = false;
+    // ZooKeeper mode has no feature levels, and an older version ignores a znode that it does not know.
+    let addsOnlyZnodes = true;
     for (const line of file.text.split('\n').filter((each) => each !== '')) {
       const [name = '', value = ''] = line.split('\t');
       const [, feature, level] = FEATURE.exec(name) ?? [];
@@ -43,9 +45,10 @@ export async function compareLevels(
         levels.set(feature, Number(level));
         raisesLevel = true;
       }
+      addsOnlyZnodes &&= name.startsWith('znode ') && !recorded.has(name);
       recorded.set(name, value);
     }
-    if (!raisesLevel) problems.push(`${file.name} raises no feature level`);
+    if (!raisesLevel && !addsOnlyZnodes) problems.push(`${file.name} raises no feature level`);
     const samples = await samplesAt(new Map(levels));
     for (const [name, value] of recorded) {
       const sample = samples[name];

@@ -17,6 +17,7 @@ import {
   controllerBody,
   controllerEpochBody,
 } from '../../../libs/core/zookeeper/src/bodies/controller-bodies.ts';
+import { legacyKeyHashBody } from '../../../libs/core/zookeeper/src/bodies/legacy-key-hash-body.ts';
 import { migrationBody } from '../../../libs/core/zookeeper/src/bodies/migration-body.ts';
 import { partitionStateBody } from '../../../libs/core/zookeeper/src/bodies/partition-state-body.ts';
 import {
@@ -29,7 +30,7 @@ import { topicBody } from '../../../libs/core/zookeeper/src/bodies/topic-body.ts
 import type { Field, Fields } from '../../../libs/format/kafka-protocol/src/field.ts';
 import type { RecordSchema } from '../../../libs/format/kafka-protocol/src/records/record-schema.ts';
 import { includesVersion } from '../../../libs/format/kafka-protocol/src/version-range.ts';
-import { ACL, ID, LISTENER, PRODUCER, ROOT, TIME, type Samples } from './sample.ts';
+import { ACL, ID, LISTENER, OTHER_ID, PRODUCER, ROOT, TIME, type Samples } from './sample.ts';
 
 /** Describes the fields of one version. A tagged field is a sample of its own, so that a later level can add one. */
 function layoutOf(name: string, fields: Fields, version: number): [string, string][] {
@@ -154,6 +155,7 @@ function znodeSamples(): Samples {
     'cluster id': clusterIdBody(ID),
     controller: controllerBody({ leaderId: 1, timestampMs: TIME, kraftEpoch: 3 }),
     'controller epoch': controllerEpochBody(3),
+    'legacy key hash': legacyKeyHashBody([ID, OTHER_ID]),
     migration: migrationBody({ migrationId: ID, controllerId: 1, kraftEpoch: 4, ...position, isFinalized: true }),
     'partition state': partitionStateBody(
       { leader: 1, leaderEpoch: 3, isr: [1], leaderRecoveryState: 'RECOVERING' },

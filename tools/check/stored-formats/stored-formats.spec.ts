@@ -25,7 +25,6 @@ const NOT_IMPORTED: Readonly<Record<string, RegExp>> = {
   'store the bytes or the key of a sample':
     /\/(producer-snapshots|log-flusher|log-segment|retain-records|snapshot-(store|writer)|(retrying|observed)-store|put-verified|write-segment|backup-writer|delete-expired|restore-topic|garbage-collector|store-(history|ownership))\.ts$/,
   'write what no node reads': /\/(quarantine|rewrite-segment|disk-reserve|recover-quorum|append-kafka-metadata)\.ts$/,
-  'add a znode that older versions ignore, as ZooKeeper mode has no feature levels': /\/legacy-key-hash-body\.ts$/,
   'write only names': /\/(retired-directories|restart-log|broker-proofs)\.ts$/,
 };
 
@@ -90,6 +89,18 @@ describe('a change of a format', () => {
         writing(2, () => 'new'),
       ),
     ).toEqual(['changed at the levels of first: index\t"new"']);
+  });
+
+  it('needs no level to add a znode, but to change one', async () => {
+    const added = { name: 'added', text: 'znode z\t"old"\n' };
+    const changed = { name: 'changed', text: 'znode z\t"new"\n' };
+    const samples = (znode: string) => () =>
+      Promise.resolve({ 'feature f 1': 'supported', index: 'old', 'znode z': znode });
+    expect(await compareLevels([first, added], samples('old'))).toEqual([]);
+    expect(await compareLevels([first, added, changed], samples('new'))).toEqual([
+      'changed at the levels of added: znode z\t"new"',
+      'changed raises no feature level',
+    ]);
   });
 
   it('fails if its record raises no level', async () => {
