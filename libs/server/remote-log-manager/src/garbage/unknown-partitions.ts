@@ -1,7 +1,7 @@
 import { remoteStorageBroker, storeGeneration, type MetadataImage } from '@milena/metadata';
 import type { Clock, ObjectStore } from '@milena/platform';
-import { parseObjectKey, partitionPrefix, TOPICS_PREFIX, type ParsedKey } from '@milena/remote-log';
 import type { StoreOwnership } from '../store/store-ownership';
+import { visitUnknownObjects } from '../store/visit-unknown-objects';
 
 export interface UnknownPartitionsOptions {
   readonly clock: Clock;
@@ -49,25 +49,11 @@ export class UnknownPartitions {
 
   /** Returns undefined if a listing fails. */
   async #measure(): Promise<ReadonlyMap<string, number> | undefined> {
-    const { store, signal, image } = this.options;
-    const before = image();
-    const isKnown = ({ topicId, partition }: ParsedKey): boolean =>
-      [before, image()].some(
-        (each) => each.remoteLog(topicId, partition) !== undefined || each.remoteTombstones.has(topicId),
-      );
     const sizes = new Map<string, number>();
-    for (let after: string | undefined, hasMore = true; hasMore;) {
-      const page = await store.list(TOPICS_PREFIX, after, signal);
-      if (!page.ok) return undefined;
-      for (const { key, sizeBytes } of page.value.objects) {
-        const object = parseObjectKey(key);
-        // Names begin with a digit, so the next page skips the rest of a known partition.
-        after = object !== undefined && isKnown(object) ? `${partitionPrefix(object)}z` : key;
-        if (object !== undefined && !isKnown(object))
-          sizes.set(object.topicId, (sizes.get(object.topicId) ?? 0) + sizeBytes);
-      }
-      ({ hasMore } = page.value);
-    }
-    return sizes;
+    const listed = await visitUnknownObjects(this.options, ({ topicId }, sizeBytes) => {
+      sizes.set(topicId, (sizes.get(topicId) ?? 0) + sizeBytes);
+      return false;
+    });
+    return listed.ok ? sizes : undefined;
   }
 }

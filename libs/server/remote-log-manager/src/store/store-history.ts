@@ -14,6 +14,7 @@ import { BrokerProofs, type BrokerProofsOptions } from './broker-proofs';
 import { compareHeartbeats, newHeartbeat, sequenceOf } from './compare-heartbeats';
 import { heartbeatPrefix, type HeartbeatWatch } from './heartbeat-watch';
 import { OWNED, unverified, type Verdict } from './verdict';
+import { visitUnknownObjects } from './visit-unknown-objects';
 
 /** Each generation has its own range of sequence numbers, so that a former owner cannot draw level with a later one. */
 const HEARTBEATS_PER_GENERATION = 100_000_000;
@@ -21,6 +22,10 @@ const CONCURRENT_LISTINGS = 16;
 const WAITING: Verdict = {
   ownership: 'waiting',
   message: 'The cluster has just started, and checks for two task intervals that no copy of it uses the object store.',
+};
+const NOT_APPLIED: Verdict = {
+  ownership: 'waiting',
+  message: "The cluster has taken the object store over, but this broker's metadata does not have that yet.",
 };
 
 /** A store that agrees with the metadata log. */
@@ -75,12 +80,14 @@ export class StoreHistory {
 
   /** Compares the store with the metadata log, and writes the next heartbeat if it is due. */
   async verify(): Promise<Verdict> {
-    const { watch, intervalMs } = this.options;
+    const { watch, intervalMs, image } = this.options;
     const compared = await this.#compare();
     if ('ownership' in compared) return compared;
     if (compared.isForgotten) return this.#reclaim(compared.state);
     const { state, writeError } = compared;
     this.#initialSequence ??= sequenceOf(state.heartbeat);
+    // Only the image protects the former owner's objects, with the new generation and the pause of retention.
+    if (state.generation > (image().remoteStorage?.generation ?? 0)) return NOT_APPLIED;
     // No copy that was taken before this broker started knows a heartbeat that was committed since.
     const isConfirmed =
       sequenceOf(writeError === undefined ? state.heartbeat : state.previousHeartbeat) > this.#initialSequence;
@@ -133,6 +140,9 @@ export class StoreHistory {
     if (exchanged?.ok === false) return unverified(exchanged.error.message);
     const failed = this.notShared ?? (await this.#checkUploads(state, { lists: watch.isSilent, ofAnyOwner: true }));
     if (failed !== undefined || !watch.isSilent) return failed ?? WAITING;
+    const unknown = await visitUnknownObjects(this.options, () => true);
+    if (!unknown.ok) return unverified(unknown.error.message);
+    if (unknown.value !== undefined) return this.#lacksUpload(unknown.value);
     const taken = await this.#takeOverFrom(state, storeGeneration(image()) + 1);
     if (!taken.ok) return unverified(taken.error.message);
     const message = 'a rollback has lost the heartbeat of the object store; took the store over, and paused retention';
@@ -254,7 +264,12 @@ export class StoreHistory {
     const later = this.#laterUpload;
     if (!isLater(later))
       return listed.ok ? this.#markUnexplained(uncommitted, ownerTag) : unverified(listed.error.message);
-    return diverged(`${store.url}/${partitionPrefix(later)} has uploads that this cluster's metadata log lacks.`);
+    return this.#lacksUpload(later);
+  }
+
+  #lacksUpload(upload: ParsedKey): Verdict {
+    const { url } = this.options.store;
+    return diverged(`${url}/${partitionPrefix(upload)} has uploads that this cluster's metadata log lacks.`);
   }
 
   /** Marks the complete segments among `keys`. If this cluster is a copy, its original may have committed them. */

@@ -48,6 +48,22 @@ async function replaced(
   return { original, copy };
 }
 
+/** Leaves only the storage id, as a version without heartbeats does. */
+function forgetHeartbeat(cluster: BackupFixture): void {
+  const { storageId } = cluster.log.image.remoteStorage!;
+  const lost = { generation: 0, ownerTag: '', heartbeat: '', previousHeartbeat: '', isRetentionPaused: false };
+  cluster.log.append([{ type: 'RemoteStorageRecord', storageId, ...lost }]);
+}
+
+/** The objects of `before` that the store of `after` lacks or has with other bytes, apart from heartbeats and proofs. */
+function lostObjects(before: BackupFixture, after: BackupFixture): readonly string[] {
+  return [...before.objectService.objects]
+    .filter(
+      ([url, bytes]) => !url.includes('/clusters/') && after.objectService.objects.get(url)?.equals(bytes) !== true,
+    )
+    .map(([url]) => url);
+}
+
 describe('a snapshot of a running cluster', () => {
   it('that starts before the original has written anything does not displace it', async () => {
     const { original, copy } = await twins();
@@ -95,13 +111,6 @@ describe('a snapshot of a running cluster', () => {
 });
 
 describe('a cluster whose snapshot was written by a version without heartbeats', () => {
-  /** Leaves only the storage id, as that version does. */
-  function forgetHeartbeat(cluster: BackupFixture): void {
-    const { storageId } = cluster.log.image.remoteStorage!;
-    const lost = { generation: 0, ownerTag: '', heartbeat: '', previousHeartbeat: '', isRetentionPaused: false };
-    cluster.log.append([{ type: 'RemoteStorageRecord', storageId, ...lost }]);
-  }
-
   it('resumes its uploads and its recovery points, and deletes nothing', async () => {
     const cluster = await new BackupFixture().startWithTopic([1, 2], { 'local.retention.ms': '1' });
     await cluster.writeSegments('a', 'b');
@@ -139,6 +148,75 @@ describe('a cluster whose snapshot was written by a version without heartbeats',
     await copy.start(1);
     await copy.time.advance(SETTLE_MS);
     expect(stateOf(copy)).toBe('diverged');
+  });
+
+  it('only reads if the store has uploads of a topic that its metadata log lacks', async () => {
+    const { original, copy } = await twins();
+    await original.createPlainTopic('later', 61, { 'remote.storage.enable': 'true', 'segment.ms': '1' });
+    for (const value of ['x', 'y']) {
+      await original.append('later', [['key', value]]);
+      await original.time.advance(3 * TASK_INTERVAL_MS);
+    }
+    copy.replaceStore(original);
+    forgetHeartbeat(copy);
+    await copy.start(1);
+    await copy.time.advance(SETTLE_MS);
+    expect(copy.manager(1).storeStatus()).toMatchObject({
+      state: 'diverged',
+      lastError: { message: expect.stringContaining('has uploads') },
+    });
+  });
+
+  it.each<[string, (copy: BackupFixture) => unknown]>([
+    ['applies retention', (copy) => copy.setTopicConfig({ 'retention.ms': '1' })],
+    ['deletes its records', (copy) => copy.deleteRecords(1, 3)],
+    ['deletes its topic', (copy) => copy.log.append([{ type: 'RemoveTopicRecord', topicId: TOPIC.id }])],
+  ])('changes no object of its stopped original if it is a clone that %s', async (_name, act) => {
+    const { original, copy } = await twins({
+      'remote.log.backup.retention.ms': '0',
+      'remote.log.unexplained.retention.ms': '0',
+    });
+    await original.writeSegments('c');
+    await original.makePoint();
+    original.kill(1);
+    copy.replaceStore(original);
+    forgetHeartbeat(copy);
+    await copy.start(1);
+    await copy.writeSegments('x');
+    await copy.time.advance(5 * TASK_INTERVAL_MS);
+    expect(stateOf(copy)).toBe('available');
+    act(copy);
+    await copy.makePoint();
+    await copy.time.advance(SETTLE_MS);
+    expect(lostObjects(original, copy)).toEqual([]);
+
+    original.replaceStore(copy);
+    await original.start(1);
+    expect(stateOf(original)).toBe('diverged');
+    expect((await takeOver(original)).ok).toBe(true);
+    await original.makePoint();
+    const successor = await original.successor();
+    await successor.restore({ takeOver: true });
+    expect(await successor.readable(1)).toEqual(['a', 'b', 'c']);
+  });
+});
+
+describe('a broker that has not applied the take-over of its store', () => {
+  it.each(['by itself', 'on command'])('deletes nothing after a clone has taken it over %s', async (how) => {
+    const { original, copy } = await twins({ 'remote.log.backup.retention.ms': '0' });
+    await original.time.advance(3 * TASK_INTERVAL_MS);
+    copy.replaceStore(original);
+    if (how === 'by itself') forgetHeartbeat(copy);
+    copy.log.append([{ type: 'RemoveTopicRecord', topicId: TOPIC.id }]);
+    await copy.start(1);
+    copy.log.hold(1, true);
+    if (how === 'on command') expect((await takeOver(copy)).ok).toBe(true);
+    await copy.time.advance(SETTLE_MS);
+    expect(copy.log.image.remoteStorage?.generation).toBe(1);
+    expect(lostObjects(original, copy)).toEqual([]);
+    copy.log.hold(1, false);
+    await copy.time.advance(5 * TASK_INTERVAL_MS);
+    expect([stateOf(copy), lostObjects(original, copy)]).toEqual(['available', []]);
   });
 });
 
