@@ -163,8 +163,10 @@ export class NodeDiskWriter implements DiskWriter {
         fields[at + 3] = change.start;
         fields[at + 4] = change.length;
         fields[at + 5] = change.position;
-      } else if (change.kind === 'truncate') fields[at + 2] = change.size;
-      else if (change.kind !== 'close') {
+      } else if (change.kind === 'truncate') {
+        fields[at + 2] = change.size;
+        fields[at + 3] = change.isSent === true ? 1 : 0;
+      } else if (change.kind !== 'close') {
         fields[at + 2] = pathId(change.path);
         if (change.kind === 'open') fields[at + 3] = openFlags(change.options);
         if (change.kind === 'rename') fields[at + 3] = pathId(change.to);

@@ -65,6 +65,10 @@ export class NodeFile implements DiskFile {
     });
   }
 
+  pageCache(): undefined {
+    return undefined;
+  }
+
   pwrite(source: Uint8Array, position: number): void {
     this.#call('pwrite', () => {
       let done = 0;

@@ -53,6 +53,8 @@ export class ChangeQueue {
   readonly openErrors = new WeakMap<FileSlot, DiskError>();
   #waiting: QueuedChange[] = [];
   #inFlight: readonly QueuedChange[] = [];
+  /** The nodes of `#inFlight`, once `isExecuting` has needed them. */
+  #executing: { readonly batch: readonly QueuedChange[]; readonly nodes: ReadonlySet<TreeNode> } | undefined;
   #setAside: { readonly changes: SetAsideChanges; readonly cause: DiskError } | undefined;
   #retry: Timer | undefined;
   #isRetryDue = false;
@@ -78,6 +80,14 @@ export class ChangeQueue {
     const running = [...this.#inFlight.slice(skipped), ...this.#waiting];
     if (this.#setAside === undefined) return running;
     return [...this.#setAside.changes.all, ...running].sort((left, right) => left.sequence - right.sequence);
+  }
+
+  /** Whether the writer has a change of `node` that it has not reported yet. */
+  isExecuting(node: TreeNode): boolean {
+    const batch = this.#inFlight;
+    if (batch.length === 0) return false;
+    if (this.#executing?.batch !== batch) this.#executing = { batch, nodes: new Set(batch.map((each) => each.node)) };
+    return this.#executing.nodes.has(node);
   }
 
   add(change: DiskChange, node: TreeNode, lanes = NO_LANES): void {

@@ -1,4 +1,4 @@
-import type { Disk, DiskError, QueueProgress } from '@milena/platform';
+import type { Disk, DiskError, PageCache, QueueProgress } from '@milena/platform';
 
 /**
  * The changes of one directory tree that its `Disk` has accepted and the kernel does not have yet (decision 96).
@@ -56,4 +56,6 @@ export interface DiskQueueOptions {
   readonly root: string;
   /** The memory for queued writes, which afterwards serves as the cache of the newest bytes. */
   readonly bufferBytes: number;
+  /** With it, the files of the tree have a `pageCache()`. */
+  readonly pageCache?: PageCache | undefined;
 }

@@ -1,4 +1,5 @@
 import { DiskError, type Disk, type DiskWriter } from '@milena/platform';
+import type { CacheUse } from './cached-queued-file';
 import { UnwrittenRanges } from './unwritten-ranges';
 import { FileCache } from './write-buffer';
 
@@ -14,6 +15,7 @@ export class TreeNode {
   /** The error of the file's last failed sync. */
   syncError: DiskError | undefined;
   readonly cache = new FileCache();
+  cacheUse: CacheUse | undefined;
   readonly unwritten = new UnwrittenRanges();
   #parent: TreeNode | undefined;
   #isUnlinked = false;

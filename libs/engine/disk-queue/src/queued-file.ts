@@ -6,7 +6,9 @@ import {
   type DiskChange,
   type DiskWriter,
   type FileSlot,
+  type PageCache,
 } from '@milena/platform';
+import { CachedQueuedFile } from './cached-queued-file';
 import type { ChangeQueue } from './change-queue';
 import { isWithin, type TreeNode } from './file-tree';
 import { copyBytes, type WriteBuffer } from './write-buffer';
@@ -19,6 +21,7 @@ export interface QueuedFileOwner {
   readonly clock: Clock;
   readonly changes: ChangeQueue;
   readonly buffer: WriteBuffer;
+  readonly pageCache: PageCache | undefined;
   readonly isStarted: boolean;
   /** Queues a change, or executes it during the startup. Throws DiskError. */
   submit(change: DiskChange, node: TreeNode): void;
@@ -34,6 +37,7 @@ export class QueuedFile implements DiskFile {
   readonly #openedBy: number;
   #isOpen = true;
   #callsInFlight = 0;
+  #cached: CachedQueuedFile | undefined;
 
   /** Call it right after the change that fills `slot` was submitted. */
   constructor(
@@ -84,7 +88,8 @@ export class QueuedFile implements DiskFile {
     const applyQueued = node.unwritten.capture(wanted, position);
     return this.#inFlight(async () => {
       if (slot.file === undefined) await this.owner.changes.barrier((aside) => aside.openingOf(slot), this.#openedBy);
-      return applyQueued(await this.#opened().read(wanted, position));
+      const read = () => this.#opened().read(wanted, position);
+      return applyQueued(await (this.pageCache()?.countMiss(position, wanted.length, read) ?? read()));
     });
   }
 
@@ -104,6 +109,12 @@ export class QueuedFile implements DiskFile {
     }
   }
 
+  pageCache(): CachedQueuedFile | undefined {
+    const { pageCache, changes } = this.owner;
+    if (pageCache === undefined) return undefined;
+    return (this.#cached ??= new CachedQueuedFile(pageCache, changes, this.node, this.slot, () => this.#isOpen));
+  }
+
   pwrite(source: Uint8Array, position: number): void {
     this.#check('pwrite', true);
     if (source.length === 0) return;
@@ -117,7 +128,7 @@ export class QueuedFile implements DiskFile {
   truncate(size: number): void {
     this.#check('truncate', true);
     const { owner, node, slot } = this;
-    owner.submit({ kind: 'truncate', slot, size }, node);
+    owner.submit({ kind: 'truncate', slot, size, isSent: size < (node.cacheUse?.sentUpTo ?? 0) }, node);
     node.cache.truncate(size);
     node.size = size;
     node.modifiedMs = owner.clock.wallMs();

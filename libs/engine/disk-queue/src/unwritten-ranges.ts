@@ -25,6 +25,11 @@ export class UnwrittenRanges {
   /** The changes of a file finish in order, so this is undefined if all have. */
   #newest: Source | undefined;
 
+  /** The position of the first unwritten byte. */
+  get from(): number {
+    return this.#ranges.find(({ source }) => !source.isFinished)?.from ?? Infinity;
+  }
+
   add(source: Source, from: number, to: number): void {
     this.#newest = source;
     const ranges = this.#ranges;

@@ -33,11 +33,11 @@ export function openDiskQueue(
     timers,
     logger,
   }: Pick<Platform, 'disk' | 'diskWriter' | 'clock' | 'timers' | 'logger'>,
-  { root, bufferBytes: wanted }: DiskQueueOptions,
+  { root, bufferBytes: wanted, pageCache }: DiskQueueOptions,
 ): QueuedDisk {
   const writer = diskWriter(root, target);
   const bufferBytes = Math.min(wanted, writer.bufferBytesMax ?? Infinity);
-  const queue = new WriteBehindDisk({ writer, clock, timers, logger, root, bufferBytes });
+  const queue = new WriteBehindDisk({ writer, clock, timers, logger, root, bufferBytes, pageCache });
   const disk = writer.pool === undefined ? queue : limitOpenFiles(queue, writer.pool);
   return { disk: writer.intercept?.(disk, queue) ?? disk, queue };
 }
@@ -49,6 +49,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
   readonly clock: WriteBehindOptions['clock'];
   readonly changes: ChangeQueue;
   readonly buffer: WriteBuffer;
+  readonly pageCache: DiskQueueOptions['pageCache'];
   readonly bytesMax: number;
   isStarted = false;
   blockingReads = 0;
@@ -67,6 +68,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
     this.target = target;
     this.writer = writer;
     this.clock = clock;
+    this.pageCache = options.pageCache;
     this.bytesMax = bufferBytes;
     this.changes = new ChangeQueue({ writer, clock, timers, logger, onOutOfDescriptors: () => void pool?.shrink() });
     this.buffer = new WriteBuffer(writer, bufferBytes);

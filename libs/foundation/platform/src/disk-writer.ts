@@ -11,7 +11,8 @@ export interface FileSlot {
 export type DiskChange =
   | { readonly kind: 'open'; readonly slot: FileSlot; readonly path: string; readonly options: OpenOptions }
   | DiskWrite
-  | { readonly kind: 'truncate'; readonly slot: FileSlot; readonly size: number }
+  // With `isSent`, sockets may still refer to the cached bytes after `size`, which must not change under them.
+  | { readonly kind: 'truncate'; readonly slot: FileSlot; readonly size: number; readonly isSent?: boolean }
   | { readonly kind: 'close'; readonly slot: FileSlot }
   | { readonly kind: 'rename'; readonly path: string; readonly to: string; readonly mayBeGone?: boolean }
   | { readonly kind: 'setModifiedMs'; readonly path: string; readonly wallMs: number }

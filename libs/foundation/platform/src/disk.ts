@@ -1,3 +1,5 @@
+import type { CachedFile } from './page-cache';
+
 /**
  * The file system interface used by logs. Synchronous methods work on the page cache, or on a queue in front of it (see
  * `QueuedDisk`). Their changes are lost in a power failure unless synced: file contents with `fdatasync`, and directory
@@ -88,6 +90,8 @@ export interface DiskFile {
    * A range that is completely written comes from the file, even if this process has a copy, so that corruption shows.
    */
   read(target: Buffer, position: number): Promise<number>;
+  /** The file in the page cache; undefined if this process cannot use that for it now. Never throws. */
+  pageCache(): CachedFile | undefined;
   /** Writes all of `source` at `position`. */
   pwrite(source: Uint8Array, position: number): void;
   /** Truncates the file to `size`, or extends it with zeros. */

@@ -1,5 +1,6 @@
 import { DiskError, type DiskFile } from './disk';
 import type { FilePool, PoolMember } from './file-pool';
+import type { CachedFile } from './page-cache';
 
 /**
  * A file that stays usable while its descriptor is evicted and reopened. The pool closes the descriptor when other
@@ -51,6 +52,11 @@ export class PooledFile implements DiskFile, PoolMember {
 
   async read(target: Buffer, position: number): Promise<number> {
     return this.#opened().read(target, position);
+  }
+
+  pageCache(): CachedFile | undefined {
+    this.wasUsedAgain = true;
+    return this.#file?.pageCache();
   }
 
   pwrite(source: Uint8Array, position: number): void {

@@ -14,6 +14,7 @@ import {
 import { receiveMessageOnPort, workerData } from 'node:worker_threads';
 import type { DiskChange } from '@milena/platform';
 import { FIELDS, KINDS, NO_DESCRIPTOR, STATE, TURN, type WriterData, type WriterMessage } from './batch-layout';
+import { unsharePages } from './unshare-pages';
 
 const { state, fields, port, fileMode } = workerData as WriterData;
 const buffers: Uint8Array[] = [];
@@ -34,7 +35,10 @@ const CALLS: Readonly<Record<DiskChange['kind'], (descriptor: number, at: number
   open(_, at) {
     fields[at - 1] = openSync(pathAt(at), field(at + 1), fileMode);
   },
-  truncate: (descriptor, at) => ftruncateSync(descriptor, field(at)),
+  truncate(descriptor, at) {
+    if (field(at + 1) === 1) unsharePages(descriptor, field(at));
+    ftruncateSync(descriptor, field(at));
+  },
   close(descriptor) {
     if (descriptor !== NO_DESCRIPTOR) closeSync(descriptor);
   },

@@ -296,6 +296,7 @@ export class MemoryDisk implements Disk {
       cachedFrom: () => 0,
       pread,
       peek: pread,
+      pageCache: () => undefined,
       read: async (target, position) => {
         const bytes = pread(target, position);
         if (this.options.readLatencyMs === undefined && this.#stalled === undefined) return bytes;

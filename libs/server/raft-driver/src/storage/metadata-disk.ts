@@ -97,6 +97,7 @@ export class MetadataDisk {
       pread: (target, position) => file.pread(target, position),
       peek: (target, position) => file.peek(target, position),
       read: (target, position) => file.read(target, position),
+      pageCache: () => undefined,
       pwrite: (source, position) => this.#changed(() => file.pwrite(source, position)),
       truncate: (size) => this.#changed(() => file.truncate(size)),
       // The node can do without a snapshot, whose waiting writes would hold back those of the log.
