@@ -144,6 +144,8 @@ function writeRun(log: LogState, bytes: Buffer, headers: readonly LoggedBatch[])
   };
   active.append(bytes, headers, log.config.indexIntervalBytes);
   active.tail.appended(mark, log.config, active.file.cachedFrom());
+  const appended = { start: mark.position, end: active.size, from: mark.offset, upTo: last.nextOffset };
+  active.trusted.add(active.file, appended, { nowMs: atMs, trustMs: log.config.trustedCacheMs });
   log.logEndOffset = last.nextOffset;
   log.writtenEndOffset = last.nextOffset;
   log.flusher.dataChanged();

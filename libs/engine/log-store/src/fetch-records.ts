@@ -1,6 +1,7 @@
 import type { LazyBytes } from '@milena/bytes';
 import { failure, success, type Result } from '@milena/model';
 import { DiskError } from '@milena/platform';
+import { fetchTrusted } from './disk-reads/fetch-trusted';
 import { fetchAsync } from './disk-reads/read-batches';
 import { reportIfCorruptIndex } from './disk-reads/run-read';
 import { localLogStartOffset } from './log-start';
@@ -17,7 +18,7 @@ const REMOTE_WAIT_MS = 30_000;
 
 /**
  * What `PartitionLog.fetch` returns:
- * - `ready`: the records, from the tail of the log or from the cache of the remote log.
+ * - `ready`: the records, from the tail of the log, from a trusted range of the page cache, or from the cache of the remote log.
  * - `on-disk`: the records are before the tail. Their read has not started, so that the caller can limit and order its reads.
  * - `remote`: the records are being downloaded. A caller that must not wait for them uses `watch` instead of `run`.
  * - `failed`: the error.
@@ -53,7 +54,7 @@ export function fetchRecords(log: LogState, read: LogFetch, owner: TieredLog): F
   if (reader !== undefined && read.from < localLogStartOffset(log) && read.from >= log.logStartOffset)
     return fetchRemote(log, read, { owner, reader });
   // A read of the tail can still miss, in the older entries of a transaction index.
-  const fetched = isRecent(log, read.from) ? peekSteps(fetchTail(log, read)) : undefined;
+  const fetched = (isRecent(log, read.from) ? peekSteps(fetchTail(log, read)) : undefined) ?? fetchTrusted(log, read);
   // Only the deferred read looks at the batches, and so can tell whether stale state affects them.
   const mayBeStale =
     log.staleState.offset !== undefined && fetched?.kind === 'ready' && 'abortedTransactions' in fetched;

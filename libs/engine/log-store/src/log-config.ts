@@ -34,6 +34,8 @@ export interface LogConfig {
   readonly tailMs: number;
   /** `log.tail.bytes`: how many of the last appended bytes are assumed to be in the page cache. */
   readonly tailBytes: number;
+  /** `log.trusted.cache.ms`: for how long written or verified records may come from the page cache unverified. */
+  readonly trustedCacheMs: number;
 }
 
 /** The log config with Kafka's default values. */
@@ -49,4 +51,5 @@ export const DEFAULT_LOG_CONFIG: LogConfig = {
   producerIdExpirationMs: 24 * 3_600_000,
   tailMs: 10_000,
   tailBytes: 64 * 1024 * 1024,
+  trustedCacheMs: 300_000,
 };

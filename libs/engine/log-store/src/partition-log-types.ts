@@ -132,6 +132,8 @@ export interface FetchedRecords<Records = Buffer | LazyBytes> {
 /** The `FetchAttempt` of records that needed no wait. */
 export interface ReadyFetch<Records = Buffer | LazyBytes> extends FetchedRecords<Records> {
   readonly kind: 'ready';
+  /** Set for local records before the tail, which may end well short of `maxBytes` although the log has more. */
+  readonly isBeforeTail?: boolean;
 }
 
 /** The `FetchAttempt` of a fetch that failed at once. */

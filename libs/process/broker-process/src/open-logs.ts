@@ -2,7 +2,8 @@ import type { BrokerServerOptions } from '@milena/broker-server';
 import type { NodeConfig } from '@milena/config';
 import { withoutDynamicConfigs } from '@milena/config-schema';
 import { DEFAULT_LOG_CONFIG, openLogDirectory, type LogDirectory } from '@milena/log-store';
-import { DiskError, type Platform } from '@milena/platform';
+import { DiskError, type PageCache, type Platform } from '@milena/platform';
+import { loadPageCache } from '@milena/platform-node';
 import { formatStorage, ownMetaProperties, UnusableLogDirectory, type MetaProperties } from '@milena/raft-driver';
 
 type OpenedDirectory = BrokerServerOptions['logDirectories'][number];
@@ -21,12 +22,13 @@ export interface OpenedLogs {
 export async function openLogs(platform: Platform, config: NodeConfig): Promise<OpenedLogs> {
   const { nodeId, metadataDir, dataDirs, file: configFile } = config;
   const own = ownMetaProperties(platform.disk, metadataDir, { nodeId, configFile });
+  const pageCache = loadPageCache(platform.logger);
   const logDirectories: OpenedDirectory[] = [];
   const unopenedDirectories: string[] = [];
   try {
     for (const dir of dataDirs) {
       try {
-        logDirectories.push(await formatAndOpenDirectory(platform, config, { dir, own }));
+        logDirectories.push(await formatAndOpenDirectory(platform, config, { dir, own, pageCache }));
       } catch (error) {
         if (!(error instanceof DiskError) || dir === metadataDir) throw error;
         platform.logger.error('failed to open log directory: it stays offline until restart', { path: dir, error });
@@ -53,7 +55,11 @@ export async function closeLogs(
 async function formatAndOpenDirectory(
   platform: Platform,
   { server, nodeId, metadataDir }: NodeConfig,
-  { dir, own: { clusterId } }: { readonly dir: string; readonly own: MetaProperties },
+  {
+    dir,
+    own: { clusterId },
+    pageCache,
+  }: { readonly dir: string; readonly own: MetaProperties; readonly pageCache: PageCache | undefined },
 ): Promise<OpenedDirectory> {
   const [formatted] = await formatStorage({
     platform,
@@ -71,6 +77,7 @@ async function formatAndOpenDirectory(
     checkpointIntervalMs: server.number('log.flush.offset.checkpoint.interval.ms'),
     deleteDelayMs: withoutDynamicConfigs(server).number('log.segment.delete.delay.ms'),
     writeBufferBytes: server.number('log.dir.write.buffer.bytes'),
+    pageCache,
   });
   return { id: formatted.properties.directoryId, logs, isNew: formatted.written };
 }
@@ -80,7 +87,7 @@ async function openLocked(
   path: string,
   options: Pick<
     Parameters<typeof openLogDirectory>[0],
-    'config' | 'checkpointIntervalMs' | 'deleteDelayMs' | 'writeBufferBytes'
+    'config' | 'checkpointIntervalMs' | 'deleteDelayMs' | 'writeBufferBytes' | 'pageCache'
   >,
 ): Promise<LogDirectory> {
   const ports = { disk, diskWriter, clock, timers, meter, random, logger };

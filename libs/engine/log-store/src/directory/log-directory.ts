@@ -20,6 +20,7 @@ import {
   type DiskLock,
   type DiskPlatform,
   type Logger,
+  type PageCache,
   type Random,
   type TaskPlatform,
   type Timer,
@@ -62,6 +63,8 @@ export interface LogDirectoryOptions extends TaskPlatform, DiskPlatform, Pick<Pa
   readonly deleteDelayMs?: number;
   /** `log.dir.write.buffer.bytes`. Default 32 MiB. */
   readonly writeBufferBytes?: number;
+  /** With it, consumers get trusted records from the page cache. */
+  readonly pageCache?: PageCache | undefined;
 }
 
 /** The partition, topic id and config of a log to open. */

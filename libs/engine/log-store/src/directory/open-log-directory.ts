@@ -50,7 +50,7 @@ export async function openLogDirectory(given: LogDirectoryOptions): Promise<Resu
       lock.release();
       return verified;
     }
-    const { disk, queue } = openDiskQueue(given, { root: path, bufferBytes });
+    const { disk, queue } = openDiskQueue(given, { root: path, bufferBytes, pageCache: given.pageCache });
     const options = { reads: new DiskReads(), ...given, disk };
     const shutdown = await takeCleanShutdown(disk, `${path}/${CLEAN_SHUTDOWN_FILE}`);
     const wasCleanShutdown = shutdown !== undefined;

@@ -1,31 +1,39 @@
-import type { LazyBytes, LentBytes } from '@milena/bytes';
+import type { FileRange, LazyBytes, LentBytes } from '@milena/bytes';
 import { invariant } from '@milena/model';
-import { DiskError } from '@milena/platform';
+import { DiskError, type CachedFile } from '@milena/platform';
 import type { LogState } from '../log-state';
 import type { HeldBuffer } from './read-buffers';
 import { CorruptBatch, readVerified, type SegmentView } from './read-verified';
 import type { BatchBoundary } from '../segments/batch-boundary';
 import { awaitSteps } from '../segments/read-steps';
+import { isStillCached, trustTime, type TrustTime } from '../segments/trusted-ranges';
 import { reportCorruption } from './run-read';
 
 /** Bytes that `load` reads at a time. */
 const LOADED_BYTES = 256 * 1024;
+/** Bytes that are checked in the page cache at a time: the listener's largest chunk. */
+const CHECKED_BYTES = 1024 * 1024;
+/** Results of up to this size are not lazy, because the encoder of a response reads them at once. */
+export const COPIED_BYTES_MAX = 4096;
 
 /**
- * Records that are copied into a response only when it is sent. They come from the tail of the log, or from the buffer
- * of an asynchronous read. If a client is so slow that they are in neither any more, `load` reads them again. Reading
- * fails with DiskError if they have been truncated or deleted.
+ * Records that are read only when their response is sent. They come from the tail of the log, from a trusted range of the
+ * page cache, or from the buffer of an asynchronous read. If a client is so slow that they are in none of these any more,
+ * `load` reads and verifies them. Reading fails with DiskError if they have been truncated or deleted.
  */
-export class LazyRecords implements LazyBytes {
+export class LazyRecords implements LazyBytes, FileRange {
   readonly length: number;
-  readonly fileRange = undefined;
   readonly #generation: number;
   readonly #start: BatchBoundary;
   /** Monotonic time until which the file may be read synchronously. */
   readonly #recentUntilMs: number;
-  /** Verified records in a shared buffer. */
+  /** Verified or trusted bytes in a shared buffer, and their file position. */
   #loaded: HeldBuffer | undefined;
-  #loadedStart: BatchBoundary;
+  #loadedAt: number;
+  /** Where the last verification began. */
+  #verifiedStart: BatchBoundary;
+  /** When `availableBytes` last ran. Trust must not expire between that and `read`. */
+  #checked: TrustTime;
 
   constructor(
     private readonly log: LogState,
@@ -34,19 +42,24 @@ export class LazyRecords implements LazyBytes {
   ) {
     this.length = length;
     this.#generation = view.segment.generation;
-    this.#start = this.#loadedStart = start;
+    this.#start = this.#verifiedStart = start;
+    this.#loadedAt = start.position;
+    this.#checked = trustTime(log);
     this.#loaded = loaded;
-    this.#recentUntilMs = loaded === undefined ? log.options.clock.monotonicMs() + log.config.tailMs : -Infinity;
+    this.#recentUntilMs = loaded === undefined ? this.#checked.nowMs + log.config.tailMs : -Infinity;
   }
 
   availableBytes(position: number): number {
     const { tail, file, generation } = this.view.segment;
     const at = this.#start.position + position;
-    const isInTail =
-      at >= (tail.start?.position ?? Infinity) && this.log.options.clock.monotonicMs() < this.#recentUntilMs;
+    this.#checked = trustTime(this.log);
+    const isInTail = at >= (tail.start?.position ?? Infinity) && this.#checked.nowMs < this.#recentUntilMs;
     // The file of a stale segment may be closed. `read` reports that.
     if (isInTail && (generation !== this.#generation || at >= file.cachedFrom())) return this.length - position;
-    return Math.min(this.#loadedBytesFrom(position), this.length - position);
+    const loadedBytes = this.#loadedBytesFrom(position);
+    if (loadedBytes > 0) return Math.min(loadedBytes, this.length - position);
+    const length = Math.min(CHECKED_BYTES, this.length - position);
+    return this.#cachedFile(position, length)?.isBusy === false ? length : 0;
   }
 
   read(target: Buffer, position: number): void {
@@ -58,9 +71,32 @@ export class LazyRecords implements LazyBytes {
       return;
     }
     this.#checkCurrent();
+    const at = this.#start.position + position;
     const wasInTail = this.#recentUntilMs > -Infinity;
-    const count = wasInTail ? this.view.segment.file.peek(target, this.#start.position + position) : 0;
-    if (count !== target.length) throw this.#stale();
+    if (wasInTail && this.view.segment.file.peek(target, at) === target.length) return;
+    if (this.#cachedFile(position, target.length)?.peek(target, at) !== true) throw this.#stale();
+  }
+
+  get fileRange(): FileRange | undefined {
+    return this.isInMemory || !this.#isTrusted(this.length - 1, 1) ? undefined : this;
+  }
+
+  sendTo(socket: number, position: number, length: number): number | undefined {
+    this.#checked = trustTime(this.log);
+    return this.#cachedFile(position, length)?.send(socket, this.#start.position + position, length);
+  }
+
+  /** Returns the file if these bytes of it may be used without verification. */
+  #cachedFile(position: number, length: number): CachedFile | undefined {
+    const file = this.#isTrusted(position, length) ? this.view.segment.file.pageCache() : undefined;
+    return file !== undefined && isStillCached(file, this.#start.position + position, length) ? file : undefined;
+  }
+
+  #isTrusted(position: number, length: number): boolean {
+    const { segment } = this.view;
+    const at = this.#start.position + position;
+    if (segment.generation !== this.#generation) return false;
+    return segment.findTrusted(this.#checked, ({ start, end }) => start <= at && at + length <= end) !== undefined;
   }
 
   get isInMemory(): boolean {
@@ -76,10 +112,11 @@ export class LazyRecords implements LazyBytes {
   load(position: number): Promise<void> {
     const { reads } = this.log;
     const wanted = this.#start.position + position;
+    if (this.#loadTrusted(position)) return Promise.resolve();
     return reads.run(async () => {
       const taken = reads.buffers.forOneRead();
       // Only complete batches can be verified, so the read begins at the last known boundary.
-      for (let start = this.#loadedStart.position <= wanted ? this.#loadedStart : this.#start; ;) {
+      for (let start = this.#verifiedStart.position <= wanted ? this.#verifiedStart : this.#start; ;) {
         this.#checkCurrent();
         const reading = awaitSteps(
           readVerified(this.view, start, { maxBytes: LOADED_BYTES, allocate: taken.allocate }),
@@ -87,7 +124,8 @@ export class LazyRecords implements LazyBytes {
         const { bytes, end } = await reading.catch((error: unknown) => this.#failed(error));
         this.#checkCurrent();
         if (end.position > wanted) {
-          this.#loadedStart = start;
+          this.#verifiedStart = start;
+          this.#loadedAt = start.position;
           this.#loaded = taken.hold(bytes);
           return;
         }
@@ -96,8 +134,26 @@ export class LazyRecords implements LazyBytes {
     });
   }
 
+  /** Copies trusted bytes out of a busy file. Most file systems allow that, but `availableBytes` cannot promise it. */
+  #loadTrusted(position: number): boolean {
+    const { buffers } = this.log.reads;
+    const length = Math.min(LOADED_BYTES, this.length - position);
+    const file = this.#cachedFile(position, length);
+    if (file === undefined) return false;
+    const taken = buffers.forOneRead();
+    const bytes = taken.allocate(length).subarray(0, length);
+    const held = taken.hold(bytes);
+    if (!file.peek(bytes, this.#start.position + position)) {
+      buffers.release(held);
+      return false;
+    }
+    this.#loadedAt = this.#start.position + position;
+    this.#loaded = held;
+    return true;
+  }
+
   #loadedBytesFrom(position: number): number {
-    const at = this.#start.position + position - this.#loadedStart.position;
+    const at = this.#start.position + position - this.#loadedAt;
     return at < 0 ? 0 : Math.max(0, (this.#loaded?.content?.length ?? 0) - at);
   }
 

@@ -3,7 +3,7 @@ import { batchesOf, readBatchExtent, readBatchHeader } from '@milena/record-batc
 import type { LogState } from '../log-state';
 import type { FetchedRecords, LogFetch, LogRead, LogReadResult } from '../partition-log-types';
 import { findAborted, findBatches } from '../query-log';
-import { LazyRecords } from './lazy-records';
+import { COPIED_BYTES_MAX, LazyRecords } from './lazy-records';
 import { CorruptTransactionIndex, type AbortedTransaction } from '../segments/transaction-index';
 import { findBoundary } from './find-boundary';
 import { readVerified, type SegmentView } from './read-verified';
@@ -14,8 +14,6 @@ import { runRead, viewOf } from './run-read';
 const EMPTY = Buffer.alloc(0);
 /** Read in addition to the wanted bytes if batches before them must be skipped: twice the default of `index.interval.bytes`. */
 const LEAD_BYTES = 8 * 1024;
-/** Smaller results are copied out of the shared buffer. */
-const COPIED_BYTES_MAX = 4096;
 
 interface FoundBatches extends LogReadResult {
   readonly view: SegmentView;

@@ -14,6 +14,7 @@ import type { BatchBoundary } from '../segments/batch-boundary';
 import { readHeaderAt } from '../segments/batch-scan';
 import type { LogSegment } from '../segments/log-segment';
 import type { ReadSteps } from '../segments/read-steps';
+import type { BatchRange } from '../segments/trusted-ranges';
 
 /** A segment with the size and end offset that it had when a read began. */
 export interface SegmentView {
@@ -25,6 +26,8 @@ export interface SegmentView {
   readonly epochAt: (at: Offset) => number;
   /** Called when a read has corrected the leader epoch of a batch, which is still corrupt on disk. */
   readonly onEpochCorrected: (corruption: LogCorruption) => void;
+  /** Called when a read has found batches intact in the file. */
+  readonly onVerified: (range: BatchRange) => void;
 }
 
 /** The place at which a read found corrupt data. */
@@ -104,6 +107,8 @@ export function* readVerified(
     const target = allocate(wanted).subarray(0, wanted);
     return target.subarray(0, yield { file: segment.file, position, target, skipsCopy: !mayPeek });
   }
+  // A read that the write buffer can serve says nothing about the file.
+  const bufferedFrom = segment.file.cachedFrom();
   const readBytes = Math.max(maxBytes, Math.min(start.batchBytes ?? 0, UNCONFIRMED_BATCH_BYTES_MAX));
   let bytes = yield* read(readBytes);
   const first = tryReadBatchHeader(bytes);
@@ -119,6 +124,9 @@ export function* readVerified(
   }
   const intact = intactPrefix(view, start, bytes, Math.max(maxBytes, first.sizeInBytes));
   if (intact.bytes.length === 0) throw corrupt(intact.defect ?? 'file ends inside the batch');
+  const { end, isCorrected } = intact;
+  if (!isCorrected && position < bufferedFrom)
+    view.onVerified({ start: position, end: end.position, from: offset, upTo: end.offset });
   return intact;
 }
 
@@ -129,7 +137,7 @@ function intactPrefix(
   start: BatchBoundary,
   bytes: Buffer,
   maxBytes: number,
-): VerifiedBatches & { readonly defect: string | undefined } {
+): VerifiedBatches & { readonly defect: string | undefined; readonly isCorrected: boolean } {
   // A read can have thousands of batches, so the loop reuses these three objects. It reads only the extent of a header,
   // because the CRC covers the other fields.
   const { position, offset, previousEpoch, batchBytes } = start;
@@ -139,6 +147,7 @@ function intactPrefix(
   const verifiedBytes = verifyCrcsAtOnce(bytes, maxBytes);
   let at = 0;
   let defect: string | undefined;
+  let isCorrected = false;
   while (batch.read(bytes, at)) {
     const after = at + batch.sizeInBytes;
     if (after > Math.min(maxBytes, bytes.length)) break;
@@ -151,6 +160,7 @@ function intactPrefix(
       stampBatch(bytes.subarray(at, after), { baseOffset: batch.baseOffset, partitionLeaderEpoch: epoch });
       const place = { segmentBaseOffset: view.segment.baseOffset, position: end.position, offset: end.offset };
       view.onEpochCorrected({ ...place, reason: WRONG_EPOCH });
+      isCorrected = true;
     }
     end.position = position + after;
     end.offset = batch.nextOffset;
@@ -158,7 +168,7 @@ function intactPrefix(
     end.batchBytes = next?.sizeInBytes;
     at = after;
   }
-  return { bytes: bytes.subarray(0, at), end, defect };
+  return { bytes: bytes.subarray(0, at), end, defect, isCorrected };
 }
 
 /** Checks the base offset, which the CRC does not cover. */

@@ -7,6 +7,7 @@ import { FILE_DELETED } from '../segments/placeholder';
 import { awaitSteps, unlessStale, type ReadSteps } from '../segments/read-steps';
 import { parseSegmentFileName } from '../segments/segment-files';
 import { CorruptTransactionIndex } from '../segments/transaction-index';
+import { trustTime } from '../segments/trusted-ranges';
 import { CorruptBatch, type LogCorruption, type SegmentView } from './read-verified';
 
 /** How often a read starts over because the log changed under it. */
@@ -24,8 +25,12 @@ export function viewOf(log: LogState, segment: LogSegment): SegmentView {
     endOffset,
     epochAt: (at: Offset) => epochs.epochAt(at),
     onEpochCorrected(corruption) {
+      segment.trusted.clear();
       // After a truncation, the cache describes other batches.
       if (segment.generation === generation) log.onCorruption?.(corruption);
+    },
+    onVerified(range) {
+      if (segment.generation === generation) segment.trusted.add(segment.file, range, trustTime(log));
     },
   };
 }
@@ -91,6 +96,7 @@ export function reportCorruption(log: LogState, corruption: LogCorruption): void
     log.options.logger.error('log segment is corrupt; the read fails', { directory: log.options.dir, ...corruption });
   }
   log.lastCorruptOffset = corruption.offset;
+  log.segments.floor(corruption.segmentBaseOffset)?.trusted.clear();
   log.onCorruption?.(corruption);
 }
 

@@ -15,6 +15,7 @@ import { segmentFileName } from './segment-files';
 import { SegmentTail } from './segment-tail';
 import { TimeIndex, type TimeIndexEntry } from './time-index';
 import { TransactionIndex, type RetainedAborted } from './transaction-index';
+import { TrustedRanges, type BatchRange, type TrustTime } from './trusted-ranges';
 
 /** The file positions and relative offsets of a segment are int32. */
 export const INT32_MAX = 0x7fffffff;
@@ -73,6 +74,7 @@ export class LogSegment {
   /** Whether the log file only stands for one that was deleted (`segments/placeholder`). */
   isPlaceholder = false;
   readonly tail = new SegmentTail();
+  readonly trusted = new TrustedRanges();
   /** Where the latest asynchronous reads ended, by offset. Replaced by a truncation. */
   readEnds = new LruCache<Offset, BatchBoundary>(READ_ENDS_MAX);
   #size: number;
@@ -321,6 +323,11 @@ export class LogSegment {
     return readBytes(this.#file, position, header.sizeInBytes);
   }
 
+  /** As `TrustedRanges.find`. Nothing is trusted in a segment that is known to be corrupt. */
+  findTrusted(time: TrustTime, isWanted: (range: BatchRange) => boolean): BatchRange | undefined {
+    return this.corruptRanges.length > 0 ? undefined : this.trusted.find(this.#file, time, isWanted);
+  }
+
   /** Finds the start of the last indexed batch that ends by offset `at`. */
   boundaryBefore(at: Offset): ReadSteps<BatchBoundary> {
     return this.#indexedBoundary('offset', at);
@@ -404,6 +411,7 @@ export class LogSegment {
     this.#lastFound = undefined;
     this.#lastIndexed = undefined;
     this.tail.truncate(position);
+    this.trusted.clear();
     this.readEnds = new LruCache(READ_ENDS_MAX);
     if (position < this.#size) {
       this.#generation += 1;

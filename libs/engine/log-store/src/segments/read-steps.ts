@@ -44,12 +44,12 @@ export async function awaitSteps<T>(steps: ReadSteps<T>): Promise<T> {
 }
 
 /** Runs steps whose bytes are all in memory. At the first that are not, abandons them and returns undefined. */
-export function peekSteps<T>(steps: ReadSteps<T>): T | undefined {
+export function peekSteps<T>(steps: ReadSteps<T>, answer = peek): T | undefined {
   let next = steps.next();
   while (next.done !== true) {
     let count: number | undefined;
     try {
-      count = peek(next.value);
+      count = answer(next.value);
     } catch (error) {
       next = steps.throw(error);
       continue;

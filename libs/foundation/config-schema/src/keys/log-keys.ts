@@ -235,7 +235,7 @@ export const LOG_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Maximum size of the tail of a partition, which is read on the event loop from the write buffer of its log directory (log.dir.write.buffer.bytes). Earlier records are read in threads, and their CRCs are verified.',
+    doc: 'Maximum size of the tail of a partition, which is read on the event loop from the write buffer of its log directory (log.dir.write.buffer.bytes). Earlier records are read in threads, and their CRCs are verified, unless they are trusted (log.trusted.cache.ms).',
     differs: 'Not a Kafka config.',
   },
   'log.tail.ms': {
@@ -246,6 +246,16 @@ export const LOG_KEYS = {
     scope: 'broker',
     update: 'cluster-wide',
     doc: 'How long appended records belong to the tail of a partition (see log.tail.bytes). With 0, all records are read in threads and verified.',
+    differs: 'Not a Kafka config.',
+  },
+  'log.trusted.cache.ms': {
+    type: 'long',
+    default: '300000',
+    min: 0,
+    unit: 'milliseconds',
+    scope: 'broker',
+    update: 'cluster-wide',
+    doc: 'How long consumers get records that the broker has written or verified straight from the page cache, without another verification, and by sendfile if they use no TLS. With 0, all records before the tail are read in threads and verified.',
     differs: 'Not a Kafka config.',
   },
   'log.flush.offset.checkpoint.interval.ms': {

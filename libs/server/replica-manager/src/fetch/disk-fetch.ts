@@ -42,7 +42,8 @@ export class DiskFetch {
 
   #fetch(entry: FetchEntry, log: FetchedLog, read: LogFetch): FetchAttempt {
     const attempt = log.fetch(read);
-    if (attempt.kind === 'ready' && read.from < log.localLogStartOffset) this.#noteRest(attempt, read);
+    if (attempt.kind === 'ready' && (attempt.isBeforeTail === true || read.from < log.localLogStartOffset))
+      this.#noteRest(attempt, read);
     if (attempt.kind === 'on-disk') {
       // In the second pass, these records were left out or have only just left the tail. The next fetch reads them.
       this.hasMore ||= this.#loaded.size > 0;

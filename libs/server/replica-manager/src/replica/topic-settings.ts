@@ -159,6 +159,7 @@ function logConfig(config: TopicConfig, server: EffectiveServerConfig, isMirror:
     retentionBytes: isDeleted ? unlessUnlimited(config.number('retention.bytes')) : undefined,
     tailMs: server.number('log.tail.ms'),
     tailBytes: server.number('log.tail.bytes'),
+    trustedCacheMs: server.number('log.tail.ms') === 0 ? 0 : server.number('log.trusted.cache.ms'),
     producerIdExpirationMs: server.number('producer.id.expiration.ms'),
   };
 }
