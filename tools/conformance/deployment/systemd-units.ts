@@ -130,7 +130,8 @@ async function traceServices(cluster: Cluster, directory: string) {
 async function checkTrace(service: string, directory: string, note: Note) {
   const trace = readFileSync(join(directory, `${service}.trace`), 'utf8');
   const distinct = (pattern: RegExp) => [...new Set(Array.from(trace.matchAll(pattern), ([, name]) => name!))];
-  const calls = distinct(/^\d+ +(\w+)\(/gm);
+  // strace has a name for this call only since version 6.5.
+  const calls = distinct(/^\d+ +(\w+)\(/gm).map((call) => (call === 'syscall_0x1c3' ? 'cachestat' : call));
   expect(calls.includes('listen') && calls.includes('exit_group'), `the trace of ${service} is incomplete: ${calls}`);
   const families = distinct(/ socket\((\w+)/g);
   const allowed = await allowedCalls(service);

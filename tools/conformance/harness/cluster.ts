@@ -265,10 +265,11 @@ export class Cluster {
     this.restart(role, id, extra);
   }
 
-  /** Starts the process again with the argv the ready line gave. */
-  restart(role: ProcessRole, id: number, extra: readonly string[] = []) {
+  /** Starts the process again with the argv the ready line gave. A `launcher` must replace itself with that command. */
+  restart(role: ProcessRole, id: number, extra: readonly string[] = [], launcher: readonly string[] = []) {
     const { argv, cwd } = this.process(role, id);
-    const child = spawn(argv[0]!, [...argv.slice(1), ...extra], {
+    const [program, ...args] = [...launcher, ...argv, ...extra];
+    const child = spawn(program!, args, {
       cwd,
       stdio: ['ignore', 'ignore', 'pipe'],
       env: this.environment,

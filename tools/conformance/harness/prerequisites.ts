@@ -14,7 +14,7 @@ import { mountFreezableDisk } from './freezable-disk.ts';
 import { checkMachine, installKubernetes, kubernetesPackages } from './kubernetes/install.ts';
 import { hasCgroupsV1 } from './namespaces/namespaces.ts';
 import { expect, run, type RunOptions } from './process.ts';
-import { limitReads, slowDiskUnsupported } from './slow-disk.ts';
+import { hasCachestat, limitReads, slowDiskUnsupported, WITHOUT_CACHESTAT } from './slow-disk.ts';
 import { mountSmallDisk } from './small-disk.ts';
 import { ICON_STYLE } from './tracing/jaeger-icons.ts';
 import { wineRootOptions } from './wine.ts';
@@ -391,6 +391,7 @@ const providers = {
   systemd: () => run('systemd-analyze', ['--offline=true', 'security', '--help']),
   karapace: async () => expect(process.env.CONFORMANCE_KARAPACE, WITHOUT_KARAPACE),
   strace: () => run('strace', ['-qq', '-e', 'trace=none', 'true']),
+  cachestat: async () => expect(hasCachestat(), WITHOUT_CACHESTAT),
   script: () => run('script', ['-qec', 'true', '/dev/null']),
   python: () => installPythonPackages(venv, pythonClients),
   pythonCheckers: () => installPythonPackages(checkersVenv, pythonCheckers),
@@ -520,6 +521,7 @@ export const PREREQUISITES = Object.keys(providers);
 /** Returns why this machine can never provide one of the prerequisites, whatever is installed, or else undefined. */
 export function unsupported(needs: readonly Prerequisite[]) {
   if (needs.includes('karapace') && !process.env.CONFORMANCE_KARAPACE) return `karapace: ${WITHOUT_KARAPACE}`;
+  if (needs.includes('cachestat') && !hasCachestat()) return `cachestat: ${WITHOUT_CACHESTAT}`;
   const withoutSlowDisk = needs.includes('slowDisk') ? slowDiskUnsupported() : undefined;
   if (withoutSlowDisk !== undefined) return `slowDisk: ${withoutSlowDisk}`;
   const withoutEngine = needs.includes('docker') && !machineHasEngine() ? ownEngineUnsupported() : undefined;

@@ -6,10 +6,11 @@ import {
   readFileSync,
   realpathSync,
   rmdirSync,
+  statfsSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { release, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { capture, run } from './process.ts';
 
@@ -61,6 +62,14 @@ export function limitReads(threadIds: readonly string[], bytesPerSecond: number)
 export async function dropFromPageCache(files: string[]) {
   await run('sync', files);
   for (const file of files) await run('dd', [`if=${file}`, 'iflag=nocache', 'count=0', 'status=none']);
+}
+
+export const WITHOUT_CACHESTAT = 'zero copy needs Linux 6.5, and the temporary directory on ext4 or XFS';
+
+export function hasCachestat() {
+  const [major = 0, minor = 0] = release().split('.').map(Number);
+  const [ext4, xfs] = [0xef53, 0x58465342];
+  return (major > 6 || (major === 6 && minor >= 5)) && [ext4, xfs].includes(statfsSync(tmpdir()).type);
 }
 
 /** Reads the executable and the shared libraries of a process into the page cache. */

@@ -110,6 +110,7 @@ export const NOT_SECURED = {
     'tiered-storage/applications-after-restore',
   ],
   'measures the traffic between a broker and its object store': ['tiered-storage/large-segments-under-faults'],
+  'tests sendfile, which TLS rules out': ['storage/zero-copy'],
   'needs CLUSTER_ACTION, which the user of a secured cluster lacks': ['admin/nodes-configs-and-groups'],
   'needs the canary secrets, which servers with TLS do not get': ['security/secret-leak-detection'],
 };

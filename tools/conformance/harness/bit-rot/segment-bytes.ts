@@ -1,5 +1,6 @@
 // Reads and corrupts the batches in a partition directory, without any of Milena's code.
-import { closeSync, openSync, readdirSync, readFileSync, readSync, writeSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { closeSync, fsyncSync, openSync, readdirSync, readFileSync, readSync, writeSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 export const HEADER_BYTES = 61;
@@ -44,12 +45,14 @@ export function batchesIn(directory: string) {
   });
 }
 
-/** Inverts the bits `mask` of byte `at` of a batch, in place. */
+/** Inverts the bits `mask` of byte `at` of a batch on the disk, and evicts the file so that readers see the disk. */
 export function flip({ path, position }: Pick<StoredBatch, 'path' | 'position'>, at: number, mask: number) {
   const file = openSync(path, 'r+');
   const byte = Buffer.alloc(1);
   readSync(file, byte, 0, 1, position + at);
   byte[0]! ^= mask;
   writeSync(file, byte, 0, 1, position + at);
+  fsyncSync(file);
   closeSync(file);
+  execFileSync('dd', [`if=${path}`, 'iflag=nocache', 'count=0', 'status=none']);
 }
