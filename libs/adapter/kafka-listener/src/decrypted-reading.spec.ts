@@ -18,11 +18,17 @@ it('reads TLS data in order into a reused buffer, and delivers nothing while pau
   client.end(sent).resume();
   const [socket] = (await once(server, 'secureConnection')) as [Socket];
   const chunks: Buffer[] = [];
-  const { path } = attachReader(socket, Buffer.alloc(READ_BYTES), (chunk) => {
-    if (socket.isPaused() || chunks.push(Buffer.from(chunk)) % 7 !== 0) return;
-    socket.pause();
-    setImmediate(() => socket.resume());
-  });
+  const shared = Buffer.alloc(READ_BYTES);
+  const { path } = attachReader(
+    socket,
+    shared,
+    (chunk) => {
+      if (socket.isPaused() || chunks.push(Buffer.from(chunk)) % 7 !== 0) return;
+      socket.pause();
+      setImmediate(() => socket.resume());
+    },
+    () => shared,
+  );
   await once(socket.resume(), 'end');
   server.close();
   expect(path).toBe('reused buffer');

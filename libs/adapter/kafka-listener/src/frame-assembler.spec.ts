@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { holdBuffer, LARGE_BYTES } from '@milena/bytes';
 import { BadFrameSize, FrameAssembler } from './frame-assembler';
 import { FrameBufferPool } from './frame-buffer-pool';
@@ -65,6 +66,43 @@ describe('FrameAssembler', () => {
     }
     expect(peakBytes).toBeLessThanOrEqual(size + size / 8);
     expect(held?.equals(Buffer.alloc(size, 'x'))).toBe(true);
+  });
+
+  /** Reads `bytes` as a socket would, at most `step` at a time. Returns the frames, and the bytes that needed a copy. */
+  function readToTargets(bytes: Buffer, step: number) {
+    const buffers = new FrameBufferPool();
+    const assembler = new FrameAssembler(buffers, 10_000_000);
+    const shared = Buffer.alloc(256 * 1024);
+    const frames: Buffer[] = [];
+    let copiedBytes = 0;
+    for (let at = 0; at < bytes.length;) {
+      const target = assembler.nextTarget(shared);
+      const count = bytes.copy(target, 0, at, at + step);
+      at += count;
+      if (target.buffer === shared.buffer) copiedBytes += count;
+      assembler.push(target.subarray(0, count), (frame) => {
+        frames.push(framed(frame.bytes.toString()));
+        buffers.recycle(frame.buffer);
+        return true;
+      });
+    }
+    return { isSame: Buffer.concat(frames).equals(bytes), copiedBytes };
+  }
+
+  it('yields the same frames when they are read to the memory that it offers', () => {
+    const size = fc.oneof(fc.integer({ min: 1, max: 9 }), fc.integer({ min: 1, max: 400_000 }), fc.constant(2_200_000));
+    const step = fc.integer({ min: 1_000, max: 300_000 });
+    const property = fc.property(fc.array(size, { maxLength: 5 }), step, (sizes, bytes) => {
+      const all = framed(...sizes.map((length, index) => Buffer.alloc(length, `frame ${index}`).toString()));
+      return readToTargets(all, bytes).isSame;
+    });
+    fc.assert(property, { numRuns: 25 });
+  });
+
+  it('copies only the head of a large frame that follows another', () => {
+    const copiedOf = (count: number) =>
+      readToTargets(framed(...Array<string>(count).fill('x'.repeat(300_000))), 1_000_000).copiedBytes;
+    expect(copiedOf(11) - copiedOf(1)).toBe(10 * 4096);
   });
 
   it('returns the bytes consumed when the callback stops it, and resumes from there', () => {

@@ -2,6 +2,11 @@ import type { FrameBufferPool } from './frame-buffer-pool';
 import { PartialFrame } from './partial-frame';
 import type { PartialRequest } from './partial-request-tracker';
 
+/** From this size on, a read of its own for the rest of a frame costs less than a copy. */
+const UNCOPIED_BYTES_MIN = 96 * 1024;
+/** The first read after such a frame. The next frame is probably as large, and its rest can then be read to its place. */
+const HEAD_BYTES = 4096;
+
 /** A complete request without its size prefix. `bytes` is valid until `buffer` is returned to the pool. */
 export interface AssembledFrame {
   readonly bytes: Buffer;
@@ -26,6 +31,7 @@ export class FrameAssembler {
   #prefixBytes = 0;
   /** The bytes received so far of the current frame, once its size is known. */
   #frame: PartialFrame | undefined;
+  #previousSize = 0;
 
   constructor(
     readonly buffers: FrameBufferPool,
@@ -60,9 +66,22 @@ export class FrameAssembler {
       const { buffer, filled, size } = frame;
       if (buffer === undefined || filled < size) break;
       this.#reset();
+      this.#previousSize = size;
       if (!onFrame({ bytes: buffer.subarray(0, size), buffer })) break;
     }
     return at;
+  }
+
+  /**
+   * Returns the memory for the bytes of the next `push`: their place in a large frame, or else `shared` or a part of it. It is
+   * valid until the next `push` or `abandon`.
+   */
+  nextTarget(shared: Buffer): Buffer {
+    if (this.#frame === undefined)
+      return this.#previousSize < UNCOPIED_BYTES_MIN ? shared : shared.subarray(0, HEAD_BYTES);
+    const { buffer, filled, size } = this.#frame;
+    if (buffer === undefined || size < UNCOPIED_BYTES_MIN || filled === buffer.length) return shared;
+    return buffer.subarray(filled, Math.min(size, filled + shared.length));
   }
 
   /** Discards the incomplete frame and returns its buffer to the pool. */
@@ -78,7 +97,7 @@ export class FrameAssembler {
     if (this.#prefixBytes === 4) {
       const size = this.#prefix.readInt32BE(0);
       if (size <= 0 || size > this.frameBytesMax) throw new BadFrameSize(size, this.frameBytesMax);
-      this.#frame = new PartialFrame(this.buffers, size);
+      this.#frame = new PartialFrame(this.buffers, size, this.#previousSize);
     }
     return count;
   }

@@ -162,7 +162,12 @@ export class KafkaListener {
     const connection = this.#connection(info, admitted);
     this.#connections.add(connection);
     this.#accepted.add(1);
-    const { socket, buffered } = attachReader(stream, this.#readBuffer, (chunk) => connection.receive(chunk));
+    const { socket, buffered } = attachReader(
+      stream,
+      this.#readBuffer,
+      (chunk, isFull) => connection.receive(chunk, isFull),
+      () => connection.nextReadTarget(this.#readBuffer),
+    );
     admitted.moveTo(socket);
     connection.attach(socket, () => this.#forget(connection));
     if (buffered !== undefined) connection.receive(buffered);

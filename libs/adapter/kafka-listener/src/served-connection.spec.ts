@@ -148,7 +148,7 @@ describe('a served connection', () => {
     size.writeInt32BE(50 * READ_BYTES);
     connection.receive(size);
     let reads = 0;
-    for (; !socket.isPaused(); reads += 1) connection.receive(Buffer.alloc(READ_BYTES));
+    for (; !socket.isPaused(); reads += 1) connection.receive(Buffer.alloc(READ_BYTES), true);
     expect(reads).toBeLessThan(10);
     await turn();
     expect(socket.isPaused()).toBe(false);

@@ -6,16 +6,13 @@ import type { ConnectionLimits } from './connection-limits';
 import { BadFrameSize, FrameAssembler, type AssembledFrame } from './frame-assembler';
 import type { FrameBufferPool } from './frame-buffer-pool';
 import type { ResponseFrame, ConnectionInfo, FrameHandler, KafkaConnection } from './kafka-connection';
-import { READ_BYTES } from './socket-reader';
 import type { PartialRequestTracker } from './partial-request-tracker';
 
 /** Minimum rate at which a partial request must arrive, in bytes per second. */
 const FRAME_RATE_MIN = 1024;
 
-/**
- * Consecutive full reads after which a connection yields to others. Node would otherwise do 32 reads without yielding.
- */
-const FULL_READS_MAX = 4;
+/** Bytes in consecutive full reads after which a connection yields to others. Node would otherwise do 32 reads first. */
+const FULL_READ_BYTES_MAX = 1024 * 1024;
 
 export interface ServedConnectionOptions {
   readonly info: ConnectionInfo;
@@ -61,8 +58,8 @@ export class ServedConnection {
   /** Bytes that were read but not yet split into frames, because the pipeline was full. */
   #leftover: Buffer | undefined;
   #receivedBytes = 0;
-  /** Number of consecutive reads that filled the read buffer. */
-  #fullReads = 0;
+  /** Bytes of the consecutive reads that filled their buffer. */
+  #fullReadBytes = 0;
   #lastTrafficMs: number;
   #authenticationDeadlineMs: number;
   #frameCheck: { readonly atMs: number; readonly receivedBytes: number } | undefined;
@@ -138,20 +135,25 @@ export class ServedConnection {
     socket.resume();
   }
 
-  /** Processes bytes from the client. `chunk` is not retained. */
-  receive(chunk: Buffer): void {
+  /** Returns the memory for the next read, which is at most as long as the listener's `shared` buffer. */
+  nextReadTarget(shared: Buffer): Buffer {
+    return this.#assembler.nextTarget(shared);
+  }
+
+  /** Processes bytes from the client. `chunk` is not retained. `isFull` says that another read follows at once. */
+  receive(chunk: Buffer, isFull = false): void {
     if (this.#draining || this.#isClosed) return;
     this.#receivedBytes += chunk.length;
     this.#lastTrafficMs = this.options.now();
     this.options.onTraffic(chunk.length, 0, 0);
     this.#assembleFrames(chunk);
-    this.#fullReads = chunk.length < READ_BYTES ? 0 : this.#fullReads + 1;
-    if (this.#fullReads === FULL_READS_MAX) setImmediate(() => this.#resumeAfterYield());
+    this.#fullReadBytes = isFull ? this.#fullReadBytes + chunk.length : 0;
+    if (this.#fullReadBytes >= FULL_READ_BYTES_MAX) setImmediate(() => this.#resumeAfterYield());
     this.#updateReading();
   }
 
   #resumeAfterYield(): void {
-    this.#fullReads = 0;
+    this.#fullReadBytes = 0;
     this.#updateReading();
   }
 
@@ -212,7 +214,7 @@ export class ServedConnection {
    */
   #updateReading(): void {
     if (this.#isClosed || this.#draining) return;
-    const hasTurn = this.#fullReads < FULL_READS_MAX;
+    const hasTurn = this.#fullReadBytes < FULL_READ_BYTES_MAX;
     const reading = hasTurn && this.#hasMemory() && this.#leftover === undefined && this.#stalledSinceMs === undefined;
     if (reading === this.#reading) return;
     this.#reading = reading;

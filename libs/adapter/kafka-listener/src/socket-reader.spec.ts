@@ -15,7 +15,7 @@ async function acceptOne(
 
 const readBuffer = Buffer.alloc(1024);
 const paths: readonly (readonly [string, (accepted: Socket, onBytes: OnBytes) => Socket])[] = [
-  ['a reused buffer', (accepted, onBytes) => attachReader(accepted, readBuffer, onBytes).socket],
+  ['a reused buffer', (accepted, onBytes) => attachReader(accepted, readBuffer, onBytes, () => readBuffer).socket],
   ['its stream', attachStream],
 ];
 
@@ -68,7 +68,12 @@ describe('attachReader', () => {
   it('reuses the buffer on the Node version that Milena ships', async () => {
     let path = '';
     const { server, socket } = await acceptOne((accepted) => {
-      const attached = attachReader(accepted, readBuffer, () => {});
+      const attached = attachReader(
+        accepted,
+        readBuffer,
+        () => {},
+        () => readBuffer,
+      );
       path = attached.path;
       return attached.socket;
     });
@@ -79,6 +84,13 @@ describe('attachReader', () => {
 
   it('falls back to the stream when the private handle is missing', () => {
     const accepted = { on: jest.fn(), pause: jest.fn() } as unknown as Socket;
-    expect(attachReader(accepted, readBuffer, () => {})).toEqual({ socket: accepted, path: 'stream' });
+    expect(
+      attachReader(
+        accepted,
+        readBuffer,
+        () => {},
+        () => readBuffer,
+      ),
+    ).toEqual({ socket: accepted, path: 'stream' });
   });
 });

@@ -3,8 +3,8 @@ import { Socket } from 'node:net';
 /** Maximum bytes per socket read. */
 export const READ_BYTES = 256 * 1024;
 
-/** Receives bytes as they arrive. `chunk` is valid only during the call. */
-export type OnBytes = (chunk: Buffer) => void;
+/** Receives bytes as they arrive. `chunk` is valid only during the call. `isFull` says that the read filled its buffer. */
+export type OnBytes = (chunk: Buffer, isFull?: boolean) => void;
 
 /** How a socket is read: into one reused buffer, or through its stream, which allocates a buffer per read. */
 export type ReadPath = 'reused buffer' | 'stream';
@@ -20,11 +20,14 @@ interface ServerSocketInternals {
  * socket has one (`onread`), so the accepted handle, which is private API, is moved into a new socket. If that is not
  * possible, the accepted socket is read through its stream. The returned socket is paused. `buffered` holds bytes that
  * the accepted socket had already read and that the returned socket will not deliver.
+ *
+ * Without TLS, `nextTarget` is called after each read. It returns the memory for the next one, which may be its final place.
  */
 export function attachReader(
   accepted: Socket,
   buffer: Buffer,
   onBytes: OnBytes,
+  nextTarget: () => Buffer,
 ): { readonly socket: Socket; readonly path: ReadPath; readonly buffered?: Buffer } {
   const internals = accepted as unknown as ServerSocketInternals;
   const handle = internals._handle;
@@ -38,9 +41,9 @@ export function attachReader(
     allowHalfOpen: true,
     pauseOnCreate: true,
     onread: {
-      buffer,
-      callback: (count: number) => {
-        onBytes(buffer.subarray(0, count));
+      buffer: nextTarget,
+      callback: (count: number, target: Buffer) => {
+        onBytes(target.subarray(0, count), count === target.length);
         return true;
       },
     },
