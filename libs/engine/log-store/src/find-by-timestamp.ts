@@ -1,5 +1,11 @@
 import { maxOffset, type Offset, type TimestampMs } from '@milena/model';
-import { clampTimestamp, decodeRecords, deleteHorizonOf, type BatchHeader } from '@milena/record-batch';
+import {
+  BATCH_HEADER_BYTES,
+  clampTimestamp,
+  deleteHorizonOf,
+  findRecord,
+  type BatchHeader,
+} from '@milena/record-batch';
 
 /** The offset and timestamp of a record found by a timestamp lookup. */
 export interface FoundRecord {
@@ -21,14 +27,14 @@ export function findInBatch(
     const exact = isFirst ? clampTimestamp(header.baseTimestamp) : header.maxTimestamp;
     return { offset: maxOffset(header.baseOffset, start), timestamp: exact, compressedBatch: bytes() };
   }
-  const record = decodeRecords(bytes()).find((each) => each.timestamp >= timestamp && each.offset >= start);
-  return record && { offset: record.offset, timestamp: record.timestamp };
+  const records = bytes().subarray(BATCH_HEADER_BYTES);
+  return findRecord(header, records, (each) => each.timestamp >= timestamp && each.offset >= start);
 }
 
 /** Finds the first record of a batch that has the batch's largest timestamp. */
 export function newestInBatch(header: BatchHeader, bytes: Buffer): FoundRecord {
   const last = { offset: header.lastOffset, timestamp: header.maxTimestamp };
   if (header.compression !== 'none') return { ...last, compressedBatch: bytes };
-  const record = decodeRecords(bytes).find((each) => each.timestamp === header.maxTimestamp);
-  return record === undefined ? last : { offset: record.offset, timestamp: record.timestamp };
+  const records = bytes.subarray(BATCH_HEADER_BYTES);
+  return findRecord(header, records, (each) => each.timestamp === header.maxTimestamp) ?? last;
 }
