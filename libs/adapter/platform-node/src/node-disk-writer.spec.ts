@@ -57,6 +57,21 @@ describe('the writer thread of a directory', () => {
     }).toEqual({ names: ['a', 'a/log'], text: 'xxxyz', mtimeMs: 86_400_000, mode: 0o444 });
   });
 
+  it('writes from memory that is not its own', async () => {
+    const slot = slotOf('log');
+    const buffers = [Buffer.from('-ab'), writer.allocate(3).fill('-cd'), Buffer.from('-ef'), Buffer.from('-gh')];
+    const writes = buffers.map((buffer, index): DiskChange => ({
+      kind: 'pwrite',
+      slot,
+      buffer,
+      start: 1,
+      length: 2,
+      position: 2 * index,
+    }));
+    expect(await execute([create(slot), ...writes, { kind: 'close', slot }])).toEqual({ count: 6, error: undefined });
+    expect(readFileSync(slot.path, 'utf8')).toBe('abcdefgh');
+  });
+
   it('executes 10,000 changes of one turn, and leaves no descriptor open', async () => {
     const buffer = writer.allocate(10_000).fill('0123456');
     const slot = slotOf('log');

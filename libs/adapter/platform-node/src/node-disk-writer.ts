@@ -5,9 +5,11 @@ import { join } from 'node:path';
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
 import {
   DiskError,
+  HELD_WRITE_BYTES_MAX,
   type BatchOutcome,
   type DiskChange,
   type DiskSpace,
+  type DiskWrite,
   type DiskWriter,
   type FileSlot,
   type FileStatus,
@@ -47,6 +49,8 @@ export class NodeDiskWriter implements DiskWriter {
   #message: WriterMessage = { buffers: [], paths: [] };
   #thread: { readonly worker: Worker; readonly port: MessagePort } | undefined;
   #batch: Batch | undefined;
+  /** Takes the bytes of a write from memory that the thread cannot read. Allocated on first use. */
+  #staging: Buffer | undefined;
 
   /** `root` names the thread. */
   constructor(
@@ -149,8 +153,14 @@ export class NodeDiskWriter implements DiskWriter {
     const count = Math.min(CHANGES_MAX, changes.length - first);
     const opening = new Map<FileSlot, number>();
     const pathId = (path: string): number => this.#message.paths.push(path) - 1;
+    let isStagingUsed = false;
     for (let index = 0; index < count; index += 1) {
-      const change = changes[first + index] as DiskChange;
+      let change = changes[first + index] as DiskChange;
+      if (change.kind === 'pwrite' && !this.#bufferIds.has(change.buffer)) {
+        if (isStagingUsed) return index;
+        isStagingUsed = true;
+        change = this.#staged(change);
+      }
       const at = index * FIELDS;
       fields[at] = KINDS.indexOf(change.kind);
       fields[at + 1] = NO_DESCRIPTOR;
@@ -174,6 +184,14 @@ export class NodeDiskWriter implements DiskWriter {
       }
     }
     return count;
+  }
+
+  #staged(write: DiskWrite): DiskWrite {
+    const { buffer, start, length } = write;
+    this.#staging ??= this.allocate(HELD_WRITE_BYTES_MAX);
+    // `copy` takes a much slower path into shared memory.
+    this.#staging.fill(buffer.subarray(start, start + length), 0, length);
+    return { ...write, buffer: this.#staging, start: 0 };
   }
 
   /** Fills the slots of the files that the idle thread has opened, and returns the outcome of the batch so far. */

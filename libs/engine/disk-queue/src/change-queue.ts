@@ -153,6 +153,7 @@ export class ChangeQueue {
     if (change.kind === 'pwrite' && chunk !== undefined) {
       this.queuedBytes -= change.length;
       chunk.unwrittenBytes -= change.length;
+      chunk.release?.();
     }
     if (change.kind === 'pwrite' || change.kind === 'truncate') node.unwritten.finished(queued);
   }

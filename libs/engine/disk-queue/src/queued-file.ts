@@ -1,6 +1,7 @@
 import {
   type Clock,
   DiskError,
+  holdForWriting,
   type Disk,
   type DiskFile,
   type DiskChange,
@@ -83,7 +84,9 @@ export class QueuedFile implements DiskFile {
     if (wanted.length === 0) return 0;
     const { node, slot } = this;
     // The followers of a stalled leader need its unwritten records, and must not wait for its disk.
-    if (node.unwritten.overlaps(position, wanted.length) && node.cache.read(wanted, position)) return wanted.length;
+    const isUnwritten = node.unwritten.overlaps(position, wanted.length);
+    if (isUnwritten && (node.cache.read(wanted, position) || node.unwritten.read(wanted, position)))
+      return wanted.length;
     if (this.owner.writer.isSameThread && slot.file === undefined) return this.#readBlocking(wanted, position);
     const applyQueued = node.unwritten.capture(wanted, position);
     return this.#inFlight(async () => {
@@ -166,6 +169,7 @@ export class QueuedFile implements DiskFile {
     const { node, slot } = this;
     const { changes, buffer } = this.owner;
     if (changes.failure !== undefined) throw changes.failure;
+    if (this.#queueWithoutCopy(source, position)) return;
     for (let done = 0; done < source.length;) {
       const chunk = buffer.chunkToFill(changes.written);
       const start = chunk.usedBytes;
@@ -178,6 +182,22 @@ export class QueuedFile implements DiskFile {
       chunk.lastSequence = changes.queued;
       done += length;
     }
+  }
+
+  /** A copy of a large write would double its memory, and enlarge the write buffer for good. It is not cached either. */
+  #queueWithoutCopy(source: Uint8Array, position: number): boolean {
+    const { node, slot } = this;
+    const pieces = holdForWriting(source);
+    if (pieces === undefined) return false;
+    node.cache.truncate(position);
+    let at = position;
+    for (const { bytes, release } of pieces) {
+      const { length } = bytes;
+      const chunk = { bytes, usedBytes: length, lastSequence: 0, unwrittenBytes: 0, caches: [], release };
+      this.owner.changes.addWrite({ kind: 'pwrite', slot, buffer: bytes, start: 0, length, position: at }, node, chunk);
+      at += length;
+    }
+    return true;
   }
 
   #withinFile(target: Buffer, position: number): Buffer {

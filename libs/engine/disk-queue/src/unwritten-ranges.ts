@@ -61,6 +61,19 @@ export class UnwrittenRanges {
     return this.#within(position, position + length).length > 0;
   }
 
+  /** Fills `target` from the file's `position`. Returns false unless queued writes have all those bytes. */
+  read(target: Buffer, position: number): boolean {
+    const end = position + target.length;
+    let at = position;
+    for (const { from, to, source } of this.#within(position, end)) {
+      const { change } = source;
+      if (from > at || change.kind !== 'pwrite') return false;
+      const start = change.start + at - change.position;
+      at += change.buffer.copy(target, at - position, start, start + to - at);
+    }
+    return at === end;
+  }
+
   /**
    * Copies the unwritten bytes of the range that `target` is about to read, because the writer may or may not have executed
    * them by then. The result applies them to the `count` bytes that were read, and returns the new count.

@@ -18,6 +18,8 @@ export interface Chunk {
   unwrittenBytes: number;
   /** The caches that may refer to this chunk. */
   caches: FileCache[];
+  /** Set for memory that is no part of the buffer, but was held for one write. Call it when that is finished. */
+  readonly release: (() => void) | undefined;
 }
 
 /** Copies bytes. `Buffer.copy` and `set` take a much slower path if either side is shared memory. */
@@ -64,7 +66,7 @@ export class WriteBuffer {
     invariant((reused?.unwrittenBytes ?? 0) === 0, 'a chunk must not be reused before its bytes are written');
     reused?.caches.forEach((cache) => cache.evict(reused));
     const bytes = reused?.bytes ?? this.writer.allocate(this.#chunkBytes);
-    const chunk = { bytes, usedBytes: 0, lastSequence: 0, unwrittenBytes: 0, caches: [] };
+    const chunk = { bytes, usedBytes: 0, lastSequence: 0, unwrittenBytes: 0, caches: [], release: undefined };
     this.#chunks.push(chunk);
     return chunk;
   }

@@ -92,7 +92,7 @@ export interface DiskFile {
   read(target: Buffer, position: number): Promise<number>;
   /** The file in the page cache; undefined if this process cannot use that for it now. Never throws. */
   pageCache(): CachedFile | undefined;
-  /** Writes all of `source` at `position`. */
+  /** Writes all of `source` at `position`. The caller may then reuse it, unless it is from `allocateHoldable`. */
   pwrite(source: Uint8Array, position: number): void;
   /** Truncates the file to `size`, or extends it with zeros. */
   truncate(size: number): void;

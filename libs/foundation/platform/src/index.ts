@@ -13,6 +13,8 @@ export type { CachedFile, PageCache } from './page-cache';
 export { limitOpenFiles } from './limit-open-files';
 export {
   applyChange,
+  HELD_WRITE_BYTES_MAX,
+  holdForWriting,
   type BatchOutcome,
   type DiskChange,
   type DiskPlatform,
