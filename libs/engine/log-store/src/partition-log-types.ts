@@ -116,6 +116,8 @@ export interface LogFetch extends LogRead {
    * cache or in bounded buffers until they are sent. At the tail, results of up to this many bytes are read at once.
    */
   readonly readNowMax?: number;
+  /** Whether a batch above `LARGE_BYTES` that is before the tail may be `LazyBytes`. `readNowMax` implies it. */
+  readonly defersLargeBatch?: boolean;
   /** Set if the reader will not continue after these records, so that nothing is downloaded ahead of it. */
   readonly isLookup?: boolean;
 }

@@ -323,7 +323,7 @@ export class PartitionLog {
    * Errors: OFFSET_OUT_OF_RANGE outside [log start offset, log end offset], CORRUPT_MESSAGE if the first batch is
    * corrupt, KAFKA_STORAGE_ERROR. Reading `LazyBytes` throws DiskError if the records have been deleted or truncated.
    */
-  fetch(read: LogFetch & { readonly readNowMax?: never }): FetchAttempt<Buffer>;
+  fetch(read: LogFetch & { readonly readNowMax?: never; readonly defersLargeBatch?: never }): FetchAttempt<Buffer>;
   fetch(read: LogFetch): FetchAttempt;
   fetch(read: LogFetch): FetchAttempt {
     return fetchRecords(this.log, read, this);

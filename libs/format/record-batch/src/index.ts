@@ -10,7 +10,7 @@ export {
   type Compression,
   type TimestampType,
 } from './batch-header';
-export { verifyCrc } from './batch-crc';
+export { computeBatchCrc, verifyCrc } from './batch-crc';
 export { verifyCrcsAtOnce } from './verify-crcs-at-once';
 export { batchesOf, type BatchView } from './batches-of';
 export { clearProducer } from './clear-producer';

@@ -63,7 +63,7 @@ export class ShareReader {
     this.#drop();
   }
 
-  #logRead({ from, isolation, bytes }: ShareRange): Omit<LogFetch, 'readNowMax'> {
+  #logRead({ from, isolation, bytes }: ShareRange): Omit<LogFetch, 'readNowMax' | 'defersLargeBatch'> {
     const upTo = this.options.partition.readableEnd(isolation);
     const maxBytes = Math.min(bytes, READ_BYTES);
     return { from: from as Offset, upTo, maxBytes, minOneBatch: true, listsAborted: isolation === 'committed' };

@@ -2,10 +2,11 @@ import type { FileRange, LazyBytes, LentBytes } from '@milena/bytes';
 import { invariant } from '@milena/model';
 import { DiskError, type CachedFile } from '@milena/platform';
 import type { LogState } from '../log-state';
+import type { LargeBatch } from './large-batch';
 import type { HeldBuffer } from './read-buffers';
 import { CorruptBatch, readVerified, type SegmentView } from './read-verified';
 import type { BatchBoundary } from '../segments/batch-boundary';
-import { awaitSteps } from '../segments/read-steps';
+import { awaitSteps, unlessStale, type ReadSteps } from '../segments/read-steps';
 import { isStillCached, trustTime, type TrustTime } from '../segments/trusted-ranges';
 import { reportCorruption } from './run-read';
 
@@ -32,13 +33,15 @@ export class LazyRecords implements LazyBytes, FileRange {
   #loadedAt: number;
   /** Where the last verification began. */
   #verifiedStart: BatchBoundary;
+  /** The large batch that was verified last. */
+  #large: LargeBatch | undefined;
   /** When `availableBytes` last ran. Trust must not expire between that and `read`. */
   #checked: TrustTime;
 
   constructor(
     private readonly log: LogState,
     private readonly view: SegmentView,
-    { start, length, loaded }: { start: BatchBoundary; length: number; loaded?: HeldBuffer },
+    { start, length, loaded, large }: { start: BatchBoundary; length: number; loaded?: HeldBuffer; large?: LargeBatch },
   ) {
     this.length = length;
     this.#generation = view.segment.generation;
@@ -46,6 +49,7 @@ export class LazyRecords implements LazyBytes, FileRange {
     this.#loadedAt = start.position;
     this.#checked = trustTime(log);
     this.#loaded = loaded;
+    this.#large = large;
     this.#recentUntilMs = loaded === undefined ? this.#checked.nowMs + log.config.tailMs : -Infinity;
   }
 
@@ -115,23 +119,34 @@ export class LazyRecords implements LazyBytes, FileRange {
     if (this.#loadTrusted(position)) return Promise.resolve();
     return reads.run(async () => {
       const taken = reads.buffers.forOneRead();
-      // Only complete batches can be verified, so the read begins at the last known boundary.
-      for (let start = this.#verifiedStart.position <= wanted ? this.#verifiedStart : this.#start; ;) {
-        this.#checkCurrent();
-        const reading = awaitSteps(
-          readVerified(this.view, start, { maxBytes: LOADED_BYTES, allocate: taken.allocate }),
-        );
-        const { bytes, end } = await reading.catch((error: unknown) => this.#failed(error));
-        this.#checkCurrent();
-        if (end.position > wanted) {
-          this.#verifiedStart = start;
-          this.#loadedAt = start.position;
-          this.#loaded = taken.hold(bytes);
-          return;
-        }
-        start = end;
-      }
+      const reading = unlessStale(() => this.#isStale, this.#readVerified(wanted, taken.allocate));
+      const loaded = await awaitSteps(reading).catch((error: unknown) => this.#failed(error));
+      if (loaded === undefined || this.#isStale) throw this.#stale();
+      this.#loadedAt = loaded.position;
+      this.#loaded = taken.hold(loaded.bytes);
     });
+  }
+
+  /** Reads bytes that include the file position `wanted`. */
+  *#readVerified(
+    wanted: number,
+    allocate: (bytes: number) => Buffer,
+  ): ReadSteps<{ readonly position: number; readonly bytes: Buffer }> {
+    // Only complete batches can be verified, so the read begins at the last known boundary.
+    let start = this.#verifiedStart.position <= wanted ? this.#verifiedStart : this.#start;
+    while (this.#large?.contains(wanted) !== true) {
+      const read = { maxBytes: LOADED_BYTES, allocate, defersLargeBatch: true };
+      const { bytes, end, large } = yield* readVerified(this.view, start, read);
+      this.#verifiedStart = start;
+      this.#large = large;
+      if (large === undefined && end.position > wanted) return { position: start.position, bytes };
+      start = end;
+    }
+    const { position, offset } = this.#large.start;
+    const piece = yield* this.#large.readPiece(wanted, allocate);
+    if (piece !== undefined) return piece;
+    const segmentBaseOffset = this.view.segment.baseOffset;
+    throw new CorruptBatch({ segmentBaseOffset, position, offset, reason: 'CRC mismatch' });
   }
 
   /** Copies trusted bytes out of a busy file. Most file systems allow that, but `availableBytes` cannot promise it. */
@@ -164,8 +179,12 @@ export class LazyRecords implements LazyBytes, FileRange {
     throw new DiskError('EBADMSG', this.view.segment.path('log'), 'read', { cause: error });
   }
 
+  get #isStale(): boolean {
+    return this.view.segment.generation !== this.#generation;
+  }
+
   #checkCurrent(): void {
-    if (this.view.segment.generation !== this.#generation) throw this.#stale();
+    if (this.#isStale) throw this.#stale();
   }
 
   #stale(): DiskError {

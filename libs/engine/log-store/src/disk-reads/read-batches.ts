@@ -1,11 +1,12 @@
 import { failure, success, type Offset, type Result } from '@milena/model';
-import { batchesOf, readBatchExtent, readBatchHeader } from '@milena/record-batch';
+import { batchesOf, readBatchExtent, readBatchHeader, type BatchHeader } from '@milena/record-batch';
 import type { LogState } from '../log-state';
 import type { FetchedRecords, LogFetch, LogRead, LogReadResult } from '../partition-log-types';
 import { findAborted, findBatches } from '../query-log';
 import { COPIED_BYTES_MAX, LazyRecords } from './lazy-records';
 import { CorruptTransactionIndex, type AbortedTransaction } from '../segments/transaction-index';
 import { findBoundary } from './find-boundary';
+import type { LargeBatch } from './large-batch';
 import { readVerified, type SegmentView } from './read-verified';
 import type { BatchBoundary } from '../segments/batch-boundary';
 import type { ReadSteps } from '../segments/read-steps';
@@ -18,14 +19,24 @@ const LEAD_BYTES = 8 * 1024;
 interface FoundBatches extends LogReadResult {
   readonly view: SegmentView;
   readonly start: BatchBoundary;
+  /** Set if the result is this one batch, of which `records` has only the header. */
+  readonly large: LargeBatch | undefined;
 }
 
-function* readInSegment(view: SegmentView, read: LogRead): ReadSteps<FoundBatches | undefined> {
+function* readInSegment(
+  view: SegmentView,
+  read: LogRead,
+  defersLargeBatch: boolean,
+): ReadSteps<FoundBatches | undefined> {
   const { from, upTo, skipsEmpty = false, minOneBatch, allocate = Buffer.allocUnsafe } = read;
   let start = yield* findBoundary(view, from);
   for (let leadBytes = start.offset < from ? LEAD_BYTES : 0; start.position < view.size; leadBytes = LEAD_BYTES) {
     const maxBytes = Math.max(0, read.maxBytes) + leadBytes;
-    const { bytes, end: verifiedEnd } = yield* readVerified(view, start, { maxBytes, allocate });
+    const {
+      bytes,
+      end: verifiedEnd,
+      large,
+    } = yield* readVerified(view, start, { maxBytes, allocate, defersLargeBatch });
     const readPosition = start.position;
     let end = start;
     let isFull = false;
@@ -48,7 +59,8 @@ function* readInSegment(view: SegmentView, read: LogRead): ReadSteps<FoundBatche
     if (isFull || (end !== start && !isCutShort)) {
       view.readEnds.set(end.offset, end);
       const records = bytes.subarray(start.position - readPosition, end.position - readPosition);
-      return { view, start, records, nextOffset: end === start ? from : end.offset };
+      if (end === start) return { view, start, records, nextOffset: from, large: undefined };
+      return { view, start, records, nextOffset: end.offset, large };
     }
   }
   return undefined;
@@ -62,20 +74,32 @@ export function fetchAsync(log: LogState, read: LogFetch): Promise<Result<Fetche
     const staleFrom = log.staleState.offset;
     const taken = read.readNowMax === undefined ? undefined : buffers.forOneRead();
     const limits = taken === undefined ? read : { ...read, allocate: taken.allocate };
-    const found = yield* findBatches(log, limits, (segment, wanted) => readInSegment(viewOf(log, segment), wanted));
+    const defersLargeBatch = taken !== undefined || read.defersLargeBatch === true;
+    const found = yield* findBatches(log, limits, (segment, wanted) =>
+      readInSegment(viewOf(log, segment), wanted, defersLargeBatch),
+    );
     if (!found.ok) return found;
     if (found.value === undefined) return success({ records: EMPTY, nextOffset: read.from });
-    const { view, start, records, nextOffset: upTo } = found.value;
+    const { view, start, records, nextOffset: upTo, large } = found.value;
     // In the same attempt as the records, because compaction drops aborted records together with their index entries.
     const aborted = read.listsAborted === true && {
       abortedTransactions: yield* abortedIn(log, read.from, found.value),
     };
-    if (aborted !== false && staleFrom !== undefined && dependsOnState(staleFrom, records, aborted.abortedTransactions))
+    if (
+      aborted !== false &&
+      staleFrom !== undefined &&
+      dependsOnState(staleFrom, found.value, aborted.abortedTransactions)
+    )
       return failure(
         'KAFKA_STORAGE_ERROR',
         `the transactions in ${log.options.dir} are unknown until a repair has ended`,
       );
     const fetched = { records, nextOffset: upTo, ...aborted };
+    if (large !== undefined) {
+      if (taken !== undefined) buffers.release(taken.hold(EMPTY));
+      const lazy = new LazyRecords(log, view, { start, length: large.header.sizeInBytes, large });
+      return success({ ...fetched, records: lazy });
+    }
     if (taken === undefined) return success(fetched);
     const held = taken.hold(records);
     if (records.length > COPIED_BYTES_MAX) {
@@ -87,12 +111,16 @@ export function fetchAsync(log: LogState, read: LogFetch): Promise<Result<Fetche
   });
 }
 
+function headersOf({ records, large }: FoundBatches): readonly BatchHeader[] {
+  return large === undefined ? Array.from(batchesOf(records), ({ header }) => header) : [large.header];
+}
+
 /**
- * Whether the outcome of a transaction in `records` rests on the state that was derived from offset `from` on. Without a
+ * Whether the outcome of a transaction in `found` rests on the state that was derived from offset `from` on. Without a
  * record, that state shows an aborted transaction as committed. Without a commit marker, it extends the next abort back.
  */
-function dependsOnState(from: Offset, records: Buffer, aborted: readonly AbortedTransaction[]): boolean {
-  for (const { header } of batchesOf(records)) {
+function dependsOnState(from: Offset, found: FoundBatches, aborted: readonly AbortedTransaction[]): boolean {
+  for (const header of headersOf(found)) {
     const isAbortedLater = ({ producerId, firstOffset, lastOffset }: AbortedTransaction): boolean =>
       producerId === header.producerId && firstOffset <= header.baseOffset && lastOffset >= from;
     if (header.isTransactional && (header.baseOffset >= from || aborted.some(isAbortedLater))) return true;
@@ -101,16 +129,12 @@ function dependsOnState(from: Offset, records: Buffer, aborted: readonly Aborted
 }
 
 /** Like `findAborted`, but a corrupt transaction index does not hold back records that are in no transaction. */
-function* abortedIn(
-  log: LogState,
-  from: Offset,
-  { records, nextOffset }: LogReadResult,
-): ReadSteps<readonly AbortedTransaction[]> {
+function* abortedIn(log: LogState, from: Offset, found: FoundBatches): ReadSteps<readonly AbortedTransaction[]> {
   try {
-    return yield* findAborted(log, from, nextOffset);
+    return yield* findAborted(log, from, found.nextOffset);
   } catch (error) {
     if (!(error instanceof CorruptTransactionIndex)) throw error;
-    for (const { header } of batchesOf(records)) if (header.isTransactional) throw error;
+    if (headersOf(found).some((header) => header.isTransactional)) throw error;
     return [];
   }
 }

@@ -1,7 +1,9 @@
+import { LARGE_BYTES } from '@milena/bytes';
 import { addOffset, NO_EPOCH, type LruCache, type Offset } from '@milena/model';
 import {
   BATCH_HEADER_BYTES,
   batchesOf,
+  readBatchExtent,
   ReusedBatchExtent,
   stampBatch,
   tryReadBatchHeader,
@@ -15,6 +17,7 @@ import { readHeaderAt } from '../segments/batch-scan';
 import type { LogSegment } from '../segments/log-segment';
 import type { ReadSteps } from '../segments/read-steps';
 import type { BatchRange } from '../segments/trusted-ranges';
+import { LargeBatch } from './large-batch';
 
 /** A segment with the size and end offset that it had when a read began. */
 export interface SegmentView {
@@ -54,18 +57,23 @@ export class CorruptBatch extends Error {
 export interface VerifiedBatches {
   readonly bytes: Buffer;
   readonly end: BatchBoundary;
+  /** Set if the result is this one batch, of which `bytes` has only the header. */
+  readonly large?: LargeBatch;
 }
 
 /** How much `readVerified` reads, and from where. */
 export interface VerifiedRead {
   readonly maxBytes: number;
-  /** May be called twice. */
+  /** May be called twice, and each result replaces the previous one. */
   readonly allocate: (bytes: number) => Buffer;
   /** Whether bytes in memory may stand in for the file. Otherwise every read takes a thread, and lets other work run. */
   readonly mayPeek?: boolean;
+  /** Whether a first batch above `LARGE_BYTES` is to be returned as `large`. */
+  readonly defersLargeBatch?: boolean | undefined;
 }
 
-const SCAN = { maxBytes: 64 * 1024, allocate: (bytes: number) => Buffer.allocUnsafe(bytes) };
+/** The reads of a scan begin small, because it usually ends at its first or second batch. */
+const SCAN_BYTES = { min: 16 * 1024, max: 64 * 1024 } as const;
 /** A longer scan must not hold the event loop. */
 const PEEKED_SCAN_BYTES = 1024 * 1024;
 
@@ -76,8 +84,12 @@ export function* firstInBatches<T>(
   look: (batch: BatchView) => T | undefined,
 ): ReadSteps<T | undefined> {
   for (let start = boundary; start.position < view.size;) {
-    const mayPeek = start.position - boundary.position < PEEKED_SCAN_BYTES;
-    const { bytes, end } = yield* readVerified(view, start, { ...SCAN, mayPeek });
+    const scannedBytes = start.position - boundary.position;
+    const { bytes, end } = yield* readVerified(view, start, {
+      maxBytes: Math.min(SCAN_BYTES.max, SCAN_BYTES.min + scannedBytes),
+      allocate: Buffer.allocUnsafe,
+      mayPeek: scannedBytes < PEEKED_SCAN_BYTES,
+    });
     for (const batch of batchesOf(bytes)) {
       const found = look(batch);
       if (found !== undefined) return found;
@@ -95,7 +107,7 @@ export function* firstInBatches<T>(
 export function* readVerified(
   view: SegmentView,
   start: BatchBoundary,
-  { maxBytes, allocate, mayPeek = false }: VerifiedRead,
+  { maxBytes, allocate, mayPeek = false, defersLargeBatch = false }: VerifiedRead,
 ): ReadSteps<VerifiedBatches> {
   const { segment, size } = view;
   const { position, offset } = start;
@@ -109,20 +121,24 @@ export function* readVerified(
   }
   // A read that the write buffer can serve says nothing about the file.
   const bufferedFrom = segment.file.cachedFrom();
-  const readBytes = Math.max(maxBytes, Math.min(start.batchBytes ?? 0, UNCONFIRMED_BATCH_BYTES_MAX));
+  const { batchBytes = 0 } = start;
+  const readBytes = Math.max(maxBytes, batchBytes > LARGE_BYTES ? 0 : batchBytes);
   let bytes = yield* read(readBytes);
   const first = tryReadBatchHeader(bytes);
   if (first === undefined) throw corrupt('invalid batch header');
   const firstEnd = position + first.sizeInBytes;
   if (firstEnd > size) throw corrupt('batch extends beyond the segment');
-  if (first.sizeInBytes > readBytes) {
+  const isDeferred = defersLargeBatch && first.sizeInBytes > LARGE_BYTES;
+  if (first.sizeInBytes > readBytes && !isDeferred) {
     // A corrupt length must not cause a huge allocation.
-    const isDoubtful = first.sizeInBytes > UNCONFIRMED_BATCH_BYTES_MAX && firstEnd < size;
+    const isDoubtful = first.sizeInBytes > LARGE_BYTES && firstEnd < size;
     if (isDoubtful && (yield* readHeaderAt(segment.file, firstEnd)) === undefined)
       throw corrupt('invalid batch length');
     bytes = yield* read(first.sizeInBytes);
   }
-  const intact = intactPrefix(view, start, bytes, Math.max(maxBytes, first.sizeInBytes));
+  const intact = isDeferred
+    ? yield* intactLargeBatch(view, start, Buffer.from(bytes.subarray(0, BATCH_HEADER_BYTES)), allocate)
+    : intactPrefix(view, start, bytes, Math.max(maxBytes, first.sizeInBytes));
   if (intact.bytes.length === 0) throw corrupt(intact.defect ?? 'file ends inside the batch');
   const { end, isCorrected } = intact;
   if (!isCorrected && position < bufferedFrom)
@@ -130,14 +146,39 @@ export function* readVerified(
   return intact;
 }
 
-const UNCONFIRMED_BATCH_BYTES_MAX = 16 * 1024 * 1024;
+/** The intact batches of a read, which may be none, and what is wrong with the next one. */
+interface IntactBatches extends VerifiedBatches {
+  readonly defect: string | undefined;
+  readonly isCorrected: boolean;
+}
 
-function intactPrefix(
+/** Applies the checks of `intactPrefix` to the batch whose header is `head`. */
+function* intactLargeBatch(
   view: SegmentView,
   start: BatchBoundary,
-  bytes: Buffer,
-  maxBytes: number,
-): VerifiedBatches & { readonly defect: string | undefined; readonly isCorrected: boolean } {
+  head: Buffer,
+  allocate: VerifiedRead['allocate'],
+): ReadSteps<IntactBatches> {
+  const { file } = view.segment;
+  const large = new LargeBatch(file, start, head);
+  const { header } = large;
+  const position = start.position + header.sizeInBytes;
+  const next = position < view.size ? yield* readHeaderAt(file, position) : undefined;
+  const defect = (yield* large.verify(allocate)) ? offsetDefect(view, start, header, next) : 'CRC mismatch';
+  if (defect !== undefined) return { bytes: head.subarray(0, 0), end: start, defect, isCorrected: false };
+  const epoch = trueEpoch(view, start, header, next);
+  const isCorrected = epoch !== header.partitionLeaderEpoch;
+  if (isCorrected) correctEpoch(view, start, head, epoch);
+  const end = { position, offset: header.nextOffset, previousEpoch: epoch, batchBytes: next?.sizeInBytes };
+  return { bytes: head, end, large, defect, isCorrected };
+}
+
+function correctEpoch(view: SegmentView, { position, offset }: BatchBoundary, batch: Buffer, epoch: number): void {
+  stampBatch(batch, { baseOffset: readBatchExtent(batch, 0).baseOffset, partitionLeaderEpoch: epoch });
+  view.onEpochCorrected({ segmentBaseOffset: view.segment.baseOffset, position, offset, reason: WRONG_EPOCH });
+}
+
+function intactPrefix(view: SegmentView, start: BatchBoundary, bytes: Buffer, maxBytes: number): IntactBatches {
   // A read can have thousands of batches, so the loop reuses these three objects. It reads only the extent of a header,
   // because the CRC covers the other fields.
   const { position, offset, previousEpoch, batchBytes } = start;
@@ -157,9 +198,7 @@ function intactPrefix(
     if (defect !== undefined) break;
     const epoch = trueEpoch(view, end, batch, next);
     if (epoch !== batch.partitionLeaderEpoch) {
-      stampBatch(bytes.subarray(at, after), { baseOffset: batch.baseOffset, partitionLeaderEpoch: epoch });
-      const place = { segmentBaseOffset: view.segment.baseOffset, position: end.position, offset: end.offset };
-      view.onEpochCorrected({ ...place, reason: WRONG_EPOCH });
+      correctEpoch(view, end, bytes.subarray(at, after), epoch);
       isCorrected = true;
     }
     end.position = position + after;
