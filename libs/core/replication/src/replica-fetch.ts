@@ -47,7 +47,7 @@ export interface EpochEnd {
 }
 
 /** The leader's fetch response for one partition. */
-export interface ReplicaFetchResult {
+export interface ReplicaFetchResult<Records = Buffer> {
   readonly topicId: Uuid;
   readonly partition: number;
   readonly error: ErrorName;
@@ -69,19 +69,19 @@ export interface ReplicaFetchResult {
   /** Set if the follower's log has diverged from the leader's. `records` is then empty. */
   readonly divergingEpoch?: EpochEnd;
   /** Zero or more complete record batches. */
-  readonly records: Buffer;
+  readonly records: Records;
   /** Set if the responding broker knows a newer leader. */
   readonly currentLeader?: { readonly leaderId: number; readonly leaderEpoch: number };
 }
 
 /** Response to a ReplicaFetchRequest. It includes only partitions that have something new. */
-export interface ReplicaFetchResponse {
+export interface ReplicaFetchResponse<Records = Buffer> {
   /** Top-level error, such as STALE_BROKER_EPOCH or INCONSISTENT_CLUSTER_ID. */
   readonly error: ErrorName;
   readonly errorMessage: string;
   /** Whether the leader has cached the fetch positions. If false, the next request must list all its partitions. */
   readonly keepsPositions: boolean;
-  readonly partitions: readonly ReplicaFetchResult[];
+  readonly partitions: readonly ReplicaFetchResult<Records>[];
   /** The batches in `partitions` for which a traced produce request waits, at most one per trace. */
   readonly tracedBatches?: readonly TracedBatch[] | undefined;
 }

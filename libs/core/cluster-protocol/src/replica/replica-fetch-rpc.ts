@@ -1,5 +1,5 @@
 import { create, toBinary } from '@bufbuild/protobuf';
-import { MalformedInput } from '@milena/bytes';
+import { MalformedInput, type LazyBytes } from '@milena/bytes';
 import { errorCode, errorName, offset, producerId, ZERO_OFFSET, type Offset, type Uuid } from '@milena/model';
 import { ReplicaService, TracedBatchSchema } from '@milena/proto/replica/replica';
 import type {
@@ -93,20 +93,11 @@ export const replicaFetchRpc = {
     response: ReplicaFetchResponse,
     allocate = (bytes: number): Buffer => Buffer.allocUnsafe(bytes),
   ): Uint8Array {
-    const writer = new FieldWriter();
-    writer.signed(1, errorCode(response.error));
-    if (response.errorMessage !== '') writer.string(2, response.errorMessage);
-    writeTopics(writer, 3, response.partitions, writeResult);
-    writer.natural(5, Number(response.keepsPositions));
-    for (const batch of response.tracedBatches ?? []) writer.bytes(6, encodeTracedBatch(batch));
-    const fields = writer.finish();
-    let recordBytes = 0;
-    for (const { records } of response.partitions) recordBytes += records.length;
+    const fields = encodeResponseFields(response);
+    const recordBytes = recordBytesOf(response);
     if (recordBytes === 0) return fields;
     const message = allocate(RECORDS_POSITION + recordBytes + fields.length);
-    message[0] = RECORDS_TAG;
-    for (let at = 1, rest = recordBytes; at < RECORDS_POSITION; at += 1, rest >>>= 7)
-      message[at] = (rest & 0x7f) | (at < RECORDS_POSITION - 1 ? 0x80 : 0);
+    writeRecordsPrefix(message, recordBytes);
     let position = RECORDS_POSITION;
     for (const { records } of response.partitions) {
       // This is a memmove, which returns at once if source and target are the same.
@@ -115,6 +106,14 @@ export const replicaFetchRpc = {
     }
     message.set(fields, position);
     return message;
+  },
+
+  /** Encodes a response whose records need not be in memory. The message is the concatenation of the parts. */
+  encodeResponseParts(response: ReplicaFetchResponse<Buffer | LazyBytes>): readonly (Uint8Array | LazyBytes)[] {
+    const prefix = Buffer.allocUnsafe(RECORDS_POSITION);
+    writeRecordsPrefix(prefix, recordBytesOf(response));
+    const records = response.partitions.map((result) => result.records).filter(({ length }) => length > 0);
+    return [prefix, ...records, encodeResponseFields(response)];
   },
 
   decodeResponse(bytes: Uint8Array): ReplicaFetchResponse {
@@ -150,6 +149,29 @@ export const replicaFetchRpc = {
     return response;
   },
 };
+
+function recordBytesOf({ partitions }: ReplicaFetchResponse<Buffer | LazyBytes>): number {
+  let bytes = 0;
+  for (const { records } of partitions) bytes += records.length;
+  return bytes;
+}
+
+function writeRecordsPrefix(message: Buffer, recordBytes: number): void {
+  message[0] = RECORDS_TAG;
+  for (let at = 1, rest = recordBytes; at < RECORDS_POSITION; at += 1, rest >>>= 7)
+    message[at] = (rest & 0x7f) | (at < RECORDS_POSITION - 1 ? 0x80 : 0);
+}
+
+/** Encodes all of a response but its records. */
+function encodeResponseFields(response: ReplicaFetchResponse<Buffer | LazyBytes>): Uint8Array {
+  const writer = new FieldWriter();
+  writer.signed(1, errorCode(response.error));
+  if (response.errorMessage !== '') writer.string(2, response.errorMessage);
+  writeTopics(writer, 3, response.partitions, writeResult);
+  writer.natural(5, Number(response.keepsPositions));
+  for (const batch of response.tracedBatches ?? []) writer.bytes(6, encodeTracedBatch(batch));
+  return writer.finish();
+}
 
 /** Writes FetchTopic or FetchTopicResult messages: one for each run of partitions of the same topic. */
 function writeTopics<Item extends { readonly topicId: Uuid }>(
@@ -244,7 +266,7 @@ function readStalledReplica(reader: FieldReader): StalledReplica {
   return { topicId: uuidFromWire(id), partition };
 }
 
-function writeResult(writer: FieldWriter, result: ReplicaFetchResult): void {
+function writeResult(writer: FieldWriter, result: ReplicaFetchResult<Buffer | LazyBytes>): void {
   const { divergingEpoch, currentLeader, firstNewProducerId } = result;
   writer.natural(1, result.partition);
   if (result.error !== 'NONE') writer.signed(2, errorCode(result.error));

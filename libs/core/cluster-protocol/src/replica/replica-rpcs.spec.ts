@@ -246,6 +246,8 @@ describe('replica RPCs', () => {
       fc.property(fetchRequest, fetchResponse, (request, response) => {
         expect(replicaFetchRpc.decodeRequest(replicaFetchRpc.encodeRequest(request))).toEqual(request);
         expect(replicaFetchRpc.decodeResponse(replicaFetchRpc.encodeResponse(response))).toEqual(response);
+        const parts = replicaFetchRpc.encodeResponseParts(response) as readonly Uint8Array[];
+        expect(replicaFetchRpc.decodeResponse(Buffer.concat(parts))).toEqual(response);
       }),
       { seed: SEED, numRuns: 100 },
     );

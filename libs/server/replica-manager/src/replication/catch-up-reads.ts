@@ -1,3 +1,4 @@
+import type { LazyBytes } from '@milena/bytes';
 import type { DeferredFetch } from '@milena/log-store';
 import { success, type Result } from '@milena/model';
 import type { ReplicaFetchPartition } from '@milena/replication';
@@ -12,7 +13,7 @@ interface CatchUpRead {
   readonly directory: string;
   /** The size limit of the read while it is in flight, then the size of its result. */
   bytes: number;
-  result?: Result<Buffer>;
+  result?: Result<Buffer | LazyBytes>;
   isWanted: boolean;
 }
 
@@ -28,7 +29,7 @@ export class CatchUpReads {
   constructor(private readonly onRead: () => void) {}
 
   /** Returns the records at a position, or undefined if they have not been read. */
-  resultAt(partition: Partition, position: ReplicaFetchPartition): Result<Buffer> | undefined {
+  resultAt(partition: Partition, position: ReplicaFetchPartition): Result<Buffer | LazyBytes> | undefined {
     const read = this.#reads.get(partition);
     if (read?.result === undefined) return undefined;
     const { fetchOffset, currentLeaderEpoch } = read.position;
@@ -59,7 +60,7 @@ export class CatchUpReads {
   async start(
     partition: Partition,
     position: ReplicaFetchPartition,
-    deferred: DeferredFetch<Buffer>,
+    deferred: DeferredFetch,
     wantedBytes: number,
   ): Promise<void> {
     if (this.#reads.has(partition)) return;

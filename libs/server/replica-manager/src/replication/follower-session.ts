@@ -1,3 +1,4 @@
+import type { LazyBytes } from '@milena/bytes';
 import { replicaFetchRpc } from '@milena/cluster-protocol';
 import type { Clock } from '@milena/platform';
 import type { ReplicaFetchPartition, ReplicaFetchRequest, ReplicaFetchResult } from '@milena/replication';
@@ -21,13 +22,15 @@ export const PARTITIONS_WITH_RECORDS_MAX = 250;
 export interface PositionRead {
   readonly partition: Partition;
   readonly position: ReplicaFetchPartition;
-  readonly result: ReplicaFetchResult;
+  readonly result: ReplicaFetchResult<Buffer | LazyBytes>;
 }
 
 export interface FollowerSessionOptions {
   readonly hosted: HostedPartitions;
   readonly throttles: ReplicationThrottles;
   readonly clock: Clock;
+  /** Whether the stream has `sendParts`. */
+  readonly defersLargeBatch: boolean;
   /** Called when a partition that a throttle or a disk read delayed can be read. */
   readonly onReadable: () => void;
 }
@@ -116,6 +119,7 @@ export class FollowerSession {
    */
   read({ replicaId, maxBytes }: ReplicaFetchRequest, lend: (bytes: number) => Buffer): readonly PositionRead[] {
     this.#catchUp.dropUnwanted();
+    const { defersLargeBatch } = this.options;
     const read: PositionRead[] = [];
     let bytes = 0;
     let partitionsLeft = PARTITIONS_WITH_RECORDS_MAX;
@@ -124,7 +128,12 @@ export class FollowerSession {
       return lend(start + count).subarray(start);
     };
     for (const [partition, position] of this.#active) {
-      const budget = { bytes: partitionsLeft > 0 ? maxBytes - bytes : 0, minOneBatch: bytes === 0, allocate };
+      const budget = {
+        bytes: partitionsLeft > 0 ? maxBytes - bytes : 0,
+        minOneBatch: bytes === 0,
+        allocate,
+        defersLargeBatch,
+      };
       const result =
         validateFollowerPosition(partition, replicaId, position, this.#tails) ??
         readForFollower(
@@ -141,8 +150,8 @@ export class FollowerSession {
   }
 
   /** Returns the results that the response must include, records them as sent, and drops their positions. */
-  takeChangedResults(read: readonly PositionRead[]): readonly ReplicaFetchResult[] {
-    const changed: ReplicaFetchResult[] = [];
+  takeChangedResults(read: readonly PositionRead[]): readonly ReplicaFetchResult<Buffer | LazyBytes>[] {
+    const changed: ReplicaFetchResult<Buffer | LazyBytes>[] = [];
     for (const { partition, position, result } of read) {
       if (!this.#incremental.mustRespond(partition, position, result)) continue;
       changed.push(result);

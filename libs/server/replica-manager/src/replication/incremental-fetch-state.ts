@@ -1,3 +1,4 @@
+import type { LazyBytes } from '@milena/bytes';
 import type { ReplicaFetchPartition, ReplicaFetchResult } from '@milena/replication';
 import type { Partition } from '../partition/partition';
 
@@ -20,7 +21,11 @@ export class IncrementalFetchState {
   readonly #sentHighWatermarks = new WeakMap<Partition, number>();
 
   /** Whether the response must include this result. If so, the result is recorded as sent. */
-  mustRespond(partition: Partition, requested: ReplicaFetchPartition, result: ReplicaFetchResult): boolean {
+  mustRespond(
+    partition: Partition,
+    requested: ReplicaFetchPartition,
+    result: ReplicaFetchResult<Buffer | LazyBytes>,
+  ): boolean {
     const { error, divergingEpoch, records, highWatermark, logStartOffset, logEndOffset, minCleanOffset } = result;
     this.#sentHighWatermarks.set(partition, highWatermark);
     if (error !== 'NONE' || divergingEpoch !== undefined || records.length > 0) {

@@ -1,3 +1,4 @@
+import type { LazyBytes } from '@milena/bytes';
 import { incomingTrace, type Tracer } from '@milena/platform';
 import type { ReplicaFetchRequest, ReplicaFetchResult, TracedBatch } from '@milena/replication';
 import { replicaFetchSpan } from './replica-fetch-span';
@@ -43,7 +44,10 @@ export class LeaderFetchSpans {
   }
 
   /** Returns the traced batches among the results of a response; undefined if there is none. */
-  responding(replicaId: number, results: readonly ReplicaFetchResult[]): readonly TracedBatch[] | undefined {
+  responding(
+    replicaId: number,
+    results: readonly ReplicaFetchResult<Buffer | LazyBytes>[],
+  ): readonly TracedBatch[] | undefined {
     const { tracer, tracedAppends } = this.options;
     const sent = tracedAppends.takeSent(replicaId, results);
     if (sent.length === 0) return undefined;

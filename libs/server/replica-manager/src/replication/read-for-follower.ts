@@ -1,3 +1,4 @@
+import type { LazyBytes } from '@milena/bytes';
 import type { LogRead } from '@milena/log-store';
 import { success, ZERO_OFFSET, type Result } from '@milena/model';
 import { readBatchExtent } from '@milena/record-batch';
@@ -52,7 +53,7 @@ export function readForFollower(
   fetch: ReplicaFetchPartition,
   budget: CopyingBudget,
   catchUp: CatchUpReads,
-): ReplicaFetchResult {
+): ReplicaFetchResult<Buffer | LazyBytes> {
   const { logStartOffset, logEndOffset } = partition.log;
   const read = readRecords(partition, fetch, budget, catchUp);
   if (!read.ok) return replicaResult(fetch, { error: read.error.code, logStartOffset, logEndOffset });
@@ -76,14 +77,15 @@ function readRecords(
   fetch: ReplicaFetchPartition,
   budget: CopyingBudget,
   catchUp: CatchUpReads,
-): Result<Buffer> {
+): Result<Buffer | LazyBytes> {
   const range = { from: fetch.fetchOffset, upTo: partition.log.logEndOffset, maxBytes: fetch.maxBytes };
   const loaded = catchUp.resultAt(partition, fetch);
   const wanted = toRead(partition, range, budget);
   if (!wanted.ok || wanted.value === undefined) return wanted.ok ? success(NO_RECORDS) : wanted;
   if (loaded !== undefined) return loaded.ok ? success(withinLimit(loaded.value, wanted.value)) : loaded;
   const { from, upTo, maxBytes, minOneBatch } = wanted.value;
-  const attempt = partition.log.fetch({ from, upTo, maxBytes, minOneBatch, allocate: budget.allocate });
+  const { allocate, defersLargeBatch } = budget;
+  const attempt = partition.log.fetch({ from, upTo, maxBytes, minOneBatch, allocate, defersLargeBatch });
   if (attempt.kind === 'ready') return success(attempt.records);
   if (attempt.kind === 'failed') return { ok: false, error: attempt.error };
   void catchUp.start(partition, fetch, attempt, maxBytes);
@@ -91,8 +93,10 @@ function readRecords(
 }
 
 /** Returns the leading batches that fit the limits of a read, which may have shrunk since the read began. */
-function withinLimit(records: Buffer, { maxBytes, minOneBatch }: LogRead): Buffer {
+function withinLimit(records: Buffer | LazyBytes, { maxBytes, minOneBatch }: LogRead): Buffer | LazyBytes {
   if (records.length <= maxBytes) return records;
+  // Lazy records are a single batch.
+  if (!Buffer.isBuffer(records)) return minOneBatch ? records : NO_RECORDS;
   for (let end = 0; ;) {
     const next = end + readBatchExtent(records, end).sizeInBytes;
     if (next > maxBytes) return records.subarray(0, end === 0 && minOneBatch ? next : end);

@@ -1,12 +1,13 @@
 import type { MetadataImage } from '@milena/metadata';
 import { offsetForLeaderEpochRpc, replicaFetchRpc } from '@milena/cluster-protocol';
-import { MalformedInput } from '@milena/bytes';
-import { failure, success, type ErrorName, type Offset, type Result, type Uuid } from '@milena/model';
+import { MalformedInput, type LazyBytes } from '@milena/bytes';
+import { failure, invariant, success, type ErrorName, type Offset, type Result, type Uuid } from '@milena/model';
 import type { ChannelStream, Clock, Counter, Logger, ServiceHost, StreamHandlers, Tracer } from '@milena/platform';
 import type {
   ReplicaEpochEndRequest,
   ReplicaEpochEndResponse,
   ReplicaFetchRequest,
+  ReplicaFetchResponse,
   ReplicaFetchResult,
 } from '@milena/replication';
 import { epochEnd } from '../partition/epoch-end';
@@ -88,7 +89,11 @@ class FollowerStream implements StreamHandlers {
     arena: ReadArena,
   ) {
     this.#lend = stream.lend ?? arena.lend;
-    this.#session = new FollowerSession({ ...options, onReadable: () => this.#parked?.forceComplete() });
+    this.#session = new FollowerSession({
+      ...options,
+      defersLargeBatch: stream.sendParts !== undefined,
+      onReadable: () => this.#parked?.forceComplete(),
+    });
     this.#spans = options.tracer.isOn
       ? new LeaderFetchSpans({ ...options, isFramed: stream.isFramed === true })
       : undefined;
@@ -158,7 +163,7 @@ class FollowerStream implements StreamHandlers {
 
   #send(
     { replicaId }: ReplicaFetchRequest,
-    partitions: readonly ReplicaFetchResult[],
+    partitions: readonly ReplicaFetchResult<Buffer | LazyBytes>[],
     rejection?: readonly [ErrorName, string],
   ): void {
     const [error, errorMessage] = rejection ?? NO_ERROR;
@@ -166,13 +171,15 @@ class FollowerStream implements StreamHandlers {
       this.options.logger.warn('rejected replica fetch request from follower', { replicaId, error, errorMessage });
     const tracedBatches = this.#spans?.responding(replicaId, partitions);
     this.options.bytesOut.add(partitions.reduce((sum, { records }) => sum + records.length, 0));
-    this.stream.send(
-      replicaFetchRpc.encodeResponse(
-        { error, errorMessage, partitions, keepsPositions: error === 'NONE', tracedBatches },
-        this.stream.lend,
-      ),
-    );
+    const response = { error, errorMessage, partitions, keepsPositions: error === 'NONE', tracedBatches };
+    if (isInMemory(response)) return this.stream.send(replicaFetchRpc.encodeResponse(response, this.stream.lend));
+    invariant(this.stream.sendParts !== undefined, 'records are lazy only for a stream that can send them');
+    this.stream.sendParts(replicaFetchRpc.encodeResponseParts(response));
   }
+}
+
+function isInMemory(response: ReplicaFetchResponse<Buffer | LazyBytes>): response is ReplicaFetchResponse {
+  return response.partitions.every(({ records }) => Buffer.isBuffer(records));
 }
 
 function handleOffsetForLeaderEpoch(bytes: Uint8Array, options: ReplicaServiceOptions): Result<Uint8Array> {

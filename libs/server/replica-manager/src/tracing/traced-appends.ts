@@ -1,4 +1,4 @@
-import { MalformedInput } from '@milena/bytes';
+import { MalformedInput, type LazyBytes } from '@milena/bytes';
 import { batchesOf } from '@milena/record-batch';
 import type { ReplicaFetchResult, TracedBatch } from '@milena/replication';
 
@@ -34,7 +34,7 @@ export class TracedAppends {
   }
 
   /** Returns one batch of each request that has batches in a follower's fetch response, and marks all those as sent. */
-  takeSent(replicaId: number, results: readonly ReplicaFetchResult[]): readonly TracedAppend[] {
+  takeSent(replicaId: number, results: readonly ReplicaFetchResult<Buffer | LazyBytes>[]): readonly TracedAppend[] {
     if (this.#requests.size === 0) return [];
     const records = new Map(results.map((result) => [keyOf(result), result.records]));
     return [...this.#requests].flatMap((entries) => {
@@ -47,8 +47,9 @@ export class TracedAppends {
   }
 }
 
-function holdsBatch(records: Buffer | undefined, baseOffset: number): boolean {
-  if (records === undefined) return false;
+function holdsBatch(records: Buffer | LazyBytes | undefined, baseOffset: number): boolean {
+  // A large batch is not in memory, and tracing must not read the disk.
+  if (!Buffer.isBuffer(records)) return false;
   try {
     for (const { header } of batchesOf(records))
       if (header.baseOffset >= baseOffset) return header.baseOffset === baseOffset;
