@@ -2,21 +2,9 @@ import { lz4Codec, snappyCodec } from './block-codecs';
 import type { Codecs } from './codec';
 import { createLz4BlockDecoder } from './lz4-block-decoder';
 import { withPlainLz4Frames } from './plain-lz4-frames';
+import { releaseBuffer } from './release-buffer';
 import { createSnappyBlockDecoder } from './snappy-block-decoder';
 import { reusingGzipCodec, reusingZstdCodec } from './zlib-codecs';
-
-/**
- * Frees a buffer that a native package has allocated. The next frame then reuses its memory, whereas waiting for the
- * garbage collector means page faults that cost more than the decompression.
- */
-function release({ buffer, length }: Buffer): void {
-  if (length === 0 || length !== buffer.byteLength) return;
-  try {
-    (buffer as ArrayBuffer & { transfer(length: number): ArrayBuffer }).transfer(0);
-  } catch {
-    // The buffer is not detachable, so the garbage collector frees it.
-  }
-}
 
 /**
  * The codecs of a service process: gzip and zstd from Node.js, snappy and lz4 from native packages. Those packages
@@ -40,7 +28,7 @@ export const NATIVE_CODECS: Codecs = {
       openSync: (frame) => decompressFrameSync(frame),
       open: (frame) => decompressFrame(frame),
       compress: (bytes) => compressFrame(bytes),
-      release,
+      release: releaseBuffer,
     });
     return withPlainLz4Frames(codec, createLz4BlockDecoder());
   },

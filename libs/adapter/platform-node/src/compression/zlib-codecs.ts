@@ -2,6 +2,7 @@ import { promisify } from 'node:util';
 import zlib from 'node:zlib';
 import { callInWorker, type ZlibError, type ZlibResult } from './call-in-worker';
 import { copyingInto, type Codec, type Decompressed } from './codec';
+import { decompressInChunks } from './decompress-in-chunks';
 import { reusedZlibContext } from './reused-zlib-context';
 
 /**
@@ -20,6 +21,11 @@ function optionsFor(bytes: Buffer, bytesMax: number): DecompressOptions {
   return { info: true, maxOutputLength: Math.max(1, bytesMax), chunkSize };
 }
 
+const ENGINES = {
+  gunzip: (options: DecompressOptions) => zlib.createGunzip(options),
+  zstdDecompress: (options: DecompressOptions) => zlib.createZstdDecompress(options),
+} as const;
+
 function failureOf(error: unknown): Decompressed {
   return (error as ZlibError).code === 'ERR_BUFFER_TOO_LARGE' ? 'too large' : 'corrupt';
 }
@@ -37,9 +43,8 @@ function zlibCodec(
     return engine.bytesWritten === bytes.length && isIntact(bytes, buffer.length) ? buffer : 'corrupt';
   };
   const decompress: Codec['decompress'] = (bytes, bytesMax) =>
-    promisify<Buffer, DecompressOptions, unknown>(zlib[name])(bytes, optionsFor(bytes, bytesMax)).then(
-      (result) => checked(bytes, result),
-      failureOf,
+    decompressInChunks(ENGINES[name](optionsFor(bytes, bytesMax)), bytes, bytesMax).then((outcome) =>
+      typeof outcome === 'string' ? outcome : checked(bytes, outcome),
     );
   return {
     decompressInto: copyingInto((bytes, bytesMax) => {
