@@ -1,5 +1,11 @@
 import { isMap } from 'immutable';
-import { PART_NAMES, type ImageParts } from './metadata-image';
+import {
+  PART_NAMES,
+  type ImageContents,
+  type ImageParts,
+  type OpenTransaction,
+  type Provenance,
+} from './metadata-image';
 import type { ClientDraft } from './records/client-record-types';
 import type { NodeDraft } from './records/node-record-types';
 import type { TopicDraft } from './records/topic-record-types';
@@ -33,12 +39,25 @@ export function createDraft(parts: ImageParts, options: { readonly tracks: boole
   };
 }
 
-/** The parts of the image that a draft has built. */
-export function finishDraft(draft: ImageDraft): ImageParts {
-  const parts: Record<string, unknown> = { topics: draft.topics.apply(), znodes: draft.znodes.apply() };
+/** Has every field of an image. V8 turns an object that gains them one by one into a hash table, which is slow to copy. */
+const CONTENTS_SHAPE = Object.fromEntries(
+  [...PART_NAMES, 'provenance', 'openTransaction'].map((name) => [name, undefined]),
+);
+
+/** The contents of the image that a draft has built. */
+export function finishDraft(
+  draft: ImageDraft,
+  provenance: Provenance,
+  openTransaction: OpenTransaction | undefined,
+): ImageContents {
+  const contents: Record<string, unknown> = { ...CONTENTS_SHAPE };
+  contents['provenance'] = provenance;
+  contents['openTransaction'] = openTransaction;
+  contents['topics'] = draft.topics.apply();
+  contents['znodes'] = draft.znodes.apply();
   for (const name of VALUE_PARTS) {
     const part = draft[name];
-    parts[name] = isMap(part) ? part.asImmutable() : part;
+    contents[name] = isMap(part) ? part.asImmutable() : part;
   }
-  return parts as unknown as ImageParts;
+  return contents as unknown as ImageContents;
 }

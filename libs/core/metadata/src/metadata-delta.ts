@@ -134,11 +134,7 @@ export class MetadataDelta {
 
   /** Builds the new image. The change lists stay readable, but no more records may be replayed. */
   apply(): MetadataImage {
-    const image = new MetadataImage({
-      ...finishDraft(this.#draft),
-      provenance: this.#provenance,
-      openTransaction: this.#transaction,
-    });
+    const image = new MetadataImage(finishDraft(this.#draft, this.#provenance, this.#transaction));
     this.#applied = image;
     return image;
   }
