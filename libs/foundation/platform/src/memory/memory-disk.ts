@@ -31,22 +31,7 @@ interface DiskIncarnation {
   readonly locks: Set<string>;
 }
 
-/** Size limit of the path cache; more than a simulated process has open at a time. */
-const KNOWN_PATHS_MAX = 1000;
-
-/** Splits paths into components, with a cache because the same few paths recur. */
-class PathParts {
-  readonly #known = new Map<string, readonly string[]>();
-
-  of(path: string): readonly string[] {
-    let parts = this.#known.get(path);
-    if (parts !== undefined) return parts;
-    parts = path.split('/').filter((part) => part !== '' && part !== '.');
-    if (this.#known.size >= KNOWN_PATHS_MAX) this.#known.clear();
-    this.#known.set(path, parts);
-    return parts;
-  }
-}
+const partsOf = (path: string): readonly string[] => path.split('/').filter((part) => part !== '' && part !== '.');
 
 /**
  * An in-memory disk that loses unsynced data in a simulated crash. File contents are durable after `fdatasync`, and
@@ -56,7 +41,6 @@ class PathParts {
 export class MemoryDisk implements Disk {
   #root = new MemoryDirectory();
   readonly #faults = new DiskFaults();
-  readonly #parts = new PathParts();
   readonly #random: SeededRandom;
   #incarnation: DiskIncarnation = { alive: true, locks: new Set() };
   #capacityBytes = Infinity;
@@ -190,7 +174,7 @@ export class MemoryDisk implements Disk {
     this.#changes('makeDirectory', path);
     this.#faults.check('makeDirectory', path);
     let dir = this.#root;
-    for (const part of this.#parts.of(path)) {
+    for (const part of partsOf(path)) {
       let next = dir.names.get(part);
       if (next instanceof MemoryFile) throw new DiskError('ENOTDIR', path, 'makeDirectory');
       if (next === undefined) {
@@ -389,16 +373,21 @@ export class MemoryDisk implements Disk {
 
   #findDurable(path: string): MemoryEntry | undefined {
     let entry: MemoryEntry | undefined = this.#root;
-    for (const part of this.#parts.of(path)) {
+    for (const part of partsOf(path)) {
       if (!(entry instanceof MemoryDirectory)) return undefined;
       entry = entry.durableNames.get(part);
     }
     return entry;
   }
 
+  /** Every operation looks up a path, so this builds no array of its parts. */
   #find(path: string): MemoryEntry | undefined {
     let entry: MemoryEntry | undefined = this.#root;
-    for (const part of this.#parts.of(path)) {
+    for (let start = 0; start < path.length;) {
+      const slash = path.indexOf('/', start);
+      const part = path.slice(start, slash === -1 ? path.length : slash);
+      start += part.length + 1;
+      if (part === '' || part === '.') continue;
       if (!(entry instanceof MemoryDirectory)) return undefined;
       entry = entry.names.get(part);
     }
@@ -416,7 +405,7 @@ export class MemoryDisk implements Disk {
   }
 
   #parent(path: string, operation: string): readonly [MemoryDirectory, string] {
-    const parts = this.#parts.of(path);
+    const parts = partsOf(path);
     const name = parts.at(-1);
     let dir: MemoryEntry | undefined = this.#root;
     for (let depth = 0; depth < parts.length - 1; depth++) {
