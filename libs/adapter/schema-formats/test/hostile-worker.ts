@@ -8,10 +8,16 @@ const recurse = (depth: number): number => recurse(depth + 1) + 1;
 const leaked: Buffer[] = [];
 let parseCount = 0;
 
+/** Includes system time, which is nearly all that a loop around this call uses. */
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
 function obey(command: string): string {
   const retained: unknown[] = [];
   if (command === 'spin') for (;;);
-  if (command === 'slow') for (const start = process.cpuUsage(); process.cpuUsage(start).user < 500_000;);
+  if (command === 'slow') for (const endMs = cpuMs() + 500; cpuMs() < endMs;);
   if (command === 'fill heap') for (;;) retained.push(1.5);
   if (command === 'fill buffers') for (;;) retained.push(Buffer.alloc(100_000, Math.sqrt(retained.length)));
   if (command === 'leak') leaked.push(Buffer.alloc(20 * 1024 * 1024));

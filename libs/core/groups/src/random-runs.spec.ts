@@ -1,4 +1,4 @@
-import { createSeededRandom } from '@milena/platform/testing';
+import { createSeededRandom, type SeededRandom } from '@milena/platform/testing';
 import { ConsumerRun } from './testing/consumer-run';
 import { RandomRun } from './testing/random-run';
 import { StreamsRun } from './testing/streams-run';
@@ -6,21 +6,34 @@ import { StreamsRun } from './testing/streams-run';
 /** The seeds of the randomized runs. */
 const SEEDS = Array.from({ length: 40 }, (_, seed) => seed);
 
-describe('random runs', () => {
-  it.each(SEEDS)('seed %i upholds the group invariants', (seed) => {
-    const run = new RandomRun(createSeededRandom(seed));
-    for (let step = 0; step < 300; step += 1) run.step();
+interface Outcome {
+  /** What the run reached before it was healed. */
+  readonly marks: readonly string[];
+  readonly violations: readonly unknown[];
+}
+
+/** Returns a function that plays a seed when it is first asked for its outcome. */
+function playOnce(Run: new (random: SeededRandom) => RandomRun | ConsumerRun | StreamsRun, steps: number) {
+  const outcomes: Outcome[] = [];
+  const play = (seed: number): Outcome => {
+    const run = new Run(createSeededRandom(seed));
+    for (let step = 0; step < steps; step += 1) run.step();
+    const marks = [...run.marks];
     run.finish();
-    expect(run.violations).toEqual([]);
+    return { marks, violations: run.violations };
+  };
+  return (seed: number) => (outcomes[seed] ??= play(seed));
+}
+
+describe('random runs', () => {
+  const outcomeOf = playOnce(RandomRun, 300);
+
+  it.each(SEEDS)('seed %i upholds the group invariants', (seed) => {
+    expect(outcomeOf(seed).violations).toEqual([]);
   });
 
   it('reach every group state and fail over in each', () => {
-    const seen = new Set<string>();
-    for (const seed of SEEDS) {
-      const run = new RandomRun(createSeededRandom(seed));
-      for (let step = 0; step < 300; step += 1) run.step();
-      for (const mark of run.marks) seen.add(mark);
-    }
+    const seen = new Set(SEEDS.flatMap((seed) => outcomeOf(seed).marks));
     for (const mark of ['Stable', 'CompletingRebalance', 'PreparingRebalance', 'Empty']) {
       expect(seen).toContain(`failover while ${mark}`);
     }
@@ -30,20 +43,14 @@ describe('random runs', () => {
 });
 
 describe('random runs of the KIP-848 protocol', () => {
+  const outcomeOf = playOnce(ConsumerRun, 400);
+
   it.each(SEEDS)('seed %i never assigns a partition to two consumers at once', (seed) => {
-    const run = new ConsumerRun(createSeededRandom(seed));
-    for (let step = 0; step < 400; step += 1) run.step();
-    run.finish();
-    expect(run.violations).toEqual([]);
+    expect(outcomeOf(seed).violations).toEqual([]);
   });
 
   it('reach every group state and fail over in each', () => {
-    const seen = new Set<string>();
-    for (const seed of SEEDS) {
-      const run = new ConsumerRun(createSeededRandom(seed));
-      for (let step = 0; step < 400; step += 1) run.step();
-      for (const mark of run.marks) seen.add(mark);
-    }
+    const seen = new Set(SEEDS.flatMap((seed) => outcomeOf(seed).marks));
     for (const state of ['Stable', 'Reconciling', 'Assigning', 'Empty'])
       expect(seen).toContain(`failover while ${state}`);
     expect(seen).toContain('FENCED_MEMBER_EPOCH');
@@ -52,20 +59,14 @@ describe('random runs of the KIP-848 protocol', () => {
 });
 
 describe('random runs of streams groups', () => {
+  const outcomeOf = playOnce(StreamsRun, 400);
+
   it.each(SEEDS)('seed %i never has a task active on two threads at once', (seed) => {
-    const run = new StreamsRun(createSeededRandom(seed));
-    for (let step = 0; step < 400; step += 1) run.step();
-    run.finish();
-    expect(run.violations).toEqual([]);
+    expect(outcomeOf(seed).violations).toEqual([]);
   });
 
   it('reach every group state and fail over in each', () => {
-    const seen = new Set<string>();
-    for (const seed of SEEDS) {
-      const run = new StreamsRun(createSeededRandom(seed));
-      for (let step = 0; step < 400; step += 1) run.step();
-      for (const mark of run.marks) seen.add(mark);
-    }
+    const seen = new Set(SEEDS.flatMap((seed) => outcomeOf(seed).marks));
     for (const state of ['NotReady', 'Assigning', 'Reconciling', 'Stable', 'Empty'])
       expect(seen).toContain(`failover while ${state}`);
     expect(seen).toContain('FENCED_MEMBER_EPOCH');

@@ -31,6 +31,8 @@ describe.each(['snappy', 'lz4', 'zstd'] as const)('portable %s', (codec) => {
   it('still works after 2,000 corrupt frames', async () => {
     const text = Buffer.from('again and '.repeat(20));
     const frame = await native.compress(codec, text);
+    // The decoder allocates and clears the declared window for each frame: 1 KiB instead of 2 MiB.
+    if (codec === 'zstd') frame[5] = 0;
     for (let count = 0; count < 2_000; count += 1) {
       const corrupt = Buffer.from(frame);
       corrupt[6 + (count % (frame.length - 6))]! ^= 1 + (count % 251);

@@ -3,7 +3,7 @@ import { BackupFixture } from '../../testing/backup-fixture';
 import { STORE_URL, TASK_INTERVAL_MS } from '../../testing/tiered-fixture';
 
 const SETTLE_MS = 30_000;
-const GRACE_MS = 600_000;
+const GRACE_MS = 150_000;
 const stateOf = (cluster: BackupFixture): string => cluster.manager(1).storeStatus().state;
 const takeOver = (cluster: BackupFixture, validateOnly = false) =>
   cluster.time.resolve(cluster.backup().takeOverStore({ validateOnly }), 60_000);
