@@ -1,5 +1,14 @@
+const { setFlagsFromString } = require('node:v8');
 const { ModernFakeTimers } = require('@jest/fake-timers');
 const { ModuleMocker } = require('jest-mock');
+
+// The heap of a worker has every module. By default, V8 would mark all of it again for every 64 MiB of new buffers.
+setFlagsFromString('--external-memory-accounted-in-global-limit');
+// A later spec file is likely to need a function again, and the other cores have workers of their own.
+setFlagsFromString('--no-flush-bytecode');
+setFlagsFromString('--no-parallel-scavenge');
+// Most functions are hot for one spec file only, which does not repay the slower of the two optimizing compilers.
+setFlagsFromString('--invocation-count-for-turbofan=30000');
 
 /** What jest-circus keeps in the global object for one spec file. */
 const CIRCUS_SYMBOLS = new Set(['EVENT_HANDLERS', 'JEST_STATE_SYMBOL', 'TEST_TIMEOUT_SYMBOL']);
@@ -23,7 +32,7 @@ module.exports = class {
   }
 
   async setup() {
-    // Each `expect` captures two stacks, also when it passes, and Jest raises the limit to 100 frames.
+    // Jest raises the limit to 100 frames, which every expected error would pay for.
     Error.stackTraceLimit = 10;
   }
 

@@ -1,8 +1,9 @@
-// jest.runtime.cjs and jest.environment.cjs rest on Jest's internals, so an upgrade of Jest must pass this.
+// jest.runtime.cjs, jest.environment.cjs and jest.expect.cjs rest on Jest's internals, so an upgrade of Jest must pass this.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { expect as jestExpect } from 'expect';
 
 const root = join(__dirname, '..', '..');
 const directory = mkdtempSync(join(tmpdir(), 'milena-jest-'));
@@ -17,7 +18,7 @@ it('starts clean', async () => {
   await new Promise((resolve) => setTimeout(resolve, 5));
   console.error('loaded at', ...Object.values(shared));
 });
-it('throws', () => { throw new Error('here'); });
+it('throws', () => { expect(1).toBe(2); });
 it('hangs', () => new Promise(() => {}), 1);
 it('fails later', () => new Promise((resolve) => setImmediate(() => { setImmediate(resolve); throw new Error('uncaught'); })));
 it('leaves state behind', () => {
@@ -44,4 +45,45 @@ it('loads a module once, starts each spec file clean, and reports every kind of 
   expect(testResults).toMatchObject([{ assertionResults: outcome }, { assertionResults: outcome }]);
   const loads = stderr.match(/loaded at \d+/g);
   expect(loads).toEqual([loads?.[0], loads?.[0]]);
+});
+
+/** The matcher, the actual value, and the arguments. */
+const CHECKS: [string, unknown, ...unknown[]][] = [
+  ['toBe', 0, -0],
+  ['toBe', NaN, NaN],
+  ['toEqual', { a: [1], b: undefined }, { a: [1] }],
+  ['toEqual', new Map([[1, 2]]), new Map([[1, 3]])],
+  ['toStrictEqual', { b: undefined }, {}],
+  ['toMatchObject', { a: 'text', b: 1 }, { a: expect.stringContaining('x') }],
+  ['toMatchObject', { a: 1 }, { a: expect.any(String) }],
+  ['toContainEqual', [{ a: 1 }], { a: 1 }],
+  ['toHaveProperty', { a: undefined }, 'a'],
+  ['toHaveLength', 5, 1],
+  ['toBeUndefined', null],
+  ['toThrow', () => JSON.parse('{'), SyntaxError],
+  ['toThrow', () => undefined],
+  ['toHaveBeenCalled', jest.fn()],
+];
+
+/** The message with which a check fails, without stack frames; undefined if it passes. */
+function failureOf(expectation: object, matcher: string, args: unknown[]): string | undefined {
+  try {
+    Reflect.apply(Reflect.get(expectation, matcher), expectation, args);
+    return undefined;
+  } catch (error) {
+    return (error as Error).message.replace(/\n +at .*/g, '');
+  }
+}
+
+// Jest's own `expect` judges here, because the other one is under test.
+it.each(CHECKS)('has the verdict and the message of Jest for %s of %p', (matcher, actual, ...args) => {
+  const both = (each: { not: object }) => [each, each.not].map((expectation) => failureOf(expectation, matcher, args));
+  jestExpect(both(expect(actual))).toEqual(both(jestExpect(actual)));
+});
+
+it('compares buffers by their bytes', () => {
+  const verdicts = ['ab', 'ac', 'a'].map((text) =>
+    failureOf(expect([Buffer.from('ab')]), 'toEqual', [[Buffer.from(text)]]),
+  );
+  jestExpect(verdicts.map((failure) => failure === undefined)).toEqual([true, false, false]);
 });

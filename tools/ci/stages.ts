@@ -81,6 +81,7 @@ export function fullStages(first: number): Stage[] {
   const { cases } = readDurations();
   const shards = Math.ceil(Object.values(cases).reduce((sum, seconds) => sum + seconds, 1) / SHARD_SECONDS);
   const slowReport = `${REPORTS}/jest-slow.json`;
+  const roundsReport = `${REPORTS}/jest-all-rounds.json`;
   const parts: Stage[] = [
     // A new advisory concerns every commit alike, so it must not fail the gate of a change.
     { name: 'audit', steps: [{ command: 'npm run -s audit -- --if-served' }] },
@@ -89,6 +90,12 @@ export function fullStages(first: number): Stage[] {
       steps: [
         systemPackages,
         { command: `npm run -s test:slow -- --json --outputFile=${slowReport}`, report: slowReport },
+      ],
+    },
+    {
+      name: 'all-rounds',
+      steps: [
+        { command: `env FUZZ_RUNS=5000 npm run -s jest -- --json --outputFile=${roundsReport}`, report: roundsReport },
       ],
     },
     {

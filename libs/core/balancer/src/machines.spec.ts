@@ -7,6 +7,8 @@ import { decommissionObstacle, planDecommission } from './plan-decommission';
 import { planReplicationFactor } from './plan-replication-factor';
 import { afterPlan, requestOf, type TestBroker, type TestCluster } from './testing/test-cluster';
 
+declare const FUZZ_RUNS: number;
+
 const GIB = 2 ** 30;
 const balance = (cluster: TestCluster) => runAtOnce(planBalance(requestOf(cluster)));
 const decommission = (cluster: TestCluster) => runAtOnce(planDecommission(requestOf(cluster)));
@@ -60,10 +62,8 @@ function clusters(states: readonly TestBroker['state'][]): fc.Arbitrary<TestClus
 
 const allOpen = clusters([undefined]);
 const anyCluster = clusters([undefined, undefined, undefined, 'fenced', 'cordoned', 'maintenance', 'decommissioning']);
-/** BALANCER_RUNS=N searches N fresh clusters per property instead of the fixed 200. */
-const runs = process.env['BALANCER_RUNS'];
 const holds = (arbitrary: fc.Arbitrary<TestCluster>, check: (cluster: TestCluster) => void) =>
-  fc.assert(fc.property(arbitrary, check), runs === undefined ? { numRuns: 200, seed: 1 } : { numRuns: Number(runs) });
+  fc.assert(fc.property(arbitrary, check), { numRuns: Math.ceil(FUZZ_RUNS / 25) });
 
 function resized(replicationFactor: number) {
   return (cluster: TestCluster): Pick<Plan, 'moves'> => {

@@ -10,6 +10,8 @@ import {
   type TestPartition,
 } from './testing/test-cluster';
 
+declare const FUZZ_RUNS: number;
+
 const GIB = 2 ** 30;
 const plan = (cluster: TestCluster) => runAtOnce(planBalance(requestOf(cluster)));
 const balanced = (cluster: TestCluster) => afterPlan(cluster, plan(cluster));
@@ -61,10 +63,8 @@ const equalRacks = clusters(
     .tuple(fc.integer({ min: 1, max: 4 }), fc.integer({ min: 1, max: 4 }))
     .map(([racks, size]) => brokers(racks * size).map(({ id }) => ({ id, rack: `r${id % racks}` }))),
 );
-/** BALANCER_RUNS=N searches N fresh clusters per property instead of the fixed 200. */
-const runs = process.env['BALANCER_RUNS'];
 const holds = (arbitrary: fc.Arbitrary<TestCluster>, check: (cluster: TestCluster) => void) =>
-  fc.assert(fc.property(arbitrary, check), runs === undefined ? { numRuns: 200, seed: 1 } : { numRuns: Number(runs) });
+  fc.assert(fc.property(arbitrary, check), { numRuns: Math.ceil(FUZZ_RUNS / 25) });
 
 describe('planBalance on random clusters', () => {
   it('keeps replication factors, and adds replicas only on open brokers', () =>

@@ -3,6 +3,8 @@ import fc from 'fast-check';
 import { AclIndex } from './acl-index';
 import { decideAccess, writesSomeTopic, type Action, type Caller } from './decide-access';
 
+declare const FUZZ_RUNS: number;
+
 const OPERATIONS = [
   'READ',
   'WRITE',
@@ -69,7 +71,7 @@ function model(acls: readonly Acl[], allowsWithoutAcl: boolean, requested: Actio
 }
 
 describe('decideAccess', () => {
-  it('agrees with a naive reference implementation on 100,000 sets of ACLs', () => {
+  it('agrees with a naive reference implementation on random sets of ACLs', () => {
     const agrees = fc.property(
       someAcls,
       fc.boolean(),
@@ -77,7 +79,7 @@ describe('decideAccess', () => {
       (acls, isOpen, requested) =>
         decideAccess(rulesOf(acls, isOpen), requested, requested).isAllowed === model(acls, isOpen, requested),
     );
-    fc.assert(agrees, { numRuns: 100_000, unbiased: true });
+    fc.assert(agrees, { numRuns: 20 * FUZZ_RUNS, unbiased: true });
   });
 
   it('matches an IPv6 address in any notation, and returns the deciding ACL', () => {

@@ -1,6 +1,8 @@
 import { createSeededRandom, type SeededRandom } from '@milena/platform/testing';
 import { DriverCluster, type RecordingListener } from './testing/driver-cluster';
 
+declare const FUZZ_RUNS: number;
+
 const VOTERS = [1, 2, 3];
 const OBSERVER = 10;
 
@@ -74,7 +76,7 @@ async function restartAll(cluster: DriverCluster): Promise<void> {
   if (!cluster.running.has(OBSERVER)) await cluster.run(OBSERVER, 'observer', VOTERS);
 }
 
-it.each(Array.from({ length: 8 }, (_, index) => index + 1))(
+it.each(Array.from({ length: Math.ceil(FUZZ_RUNS / 625) }, (_, index) => index + 1))(
   'never loses, changes or reorders committed records while nodes die and links break, seed %i',
   async (seed) => {
     const random = createSeededRandom(seed);

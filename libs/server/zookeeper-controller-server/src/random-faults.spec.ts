@@ -7,6 +7,8 @@ import { loadCluster } from '@milena/zookeeper-controller';
 import { readCluster } from './session/read-cluster';
 import { ZookeeperModeFixture } from './testing/zookeeper-mode-fixture';
 
+declare const FUZZ_RUNS: number;
+
 const ALL = [1, 2, 3] as const;
 const TOPIC = 'ledger';
 const STEPS = 60;
@@ -109,8 +111,9 @@ class FaultScenario {
 }
 
 describe('brokers in ZooKeeper mode', () => {
+  const seeds = Array.from({ length: Math.ceil(FUZZ_RUNS / 1_250) }, (_, index) => index + 1);
   // The last two seeds found partitions led by a previous broker incarnation, which had no followers.
-  it.each([1, 2, 3, 4, 164, 263])('converge and lose no records after random faults, seed %i', async (seed) => {
+  it.each([...seeds, 164, 263])('converge and lose no records after random faults, seed %i', async (seed) => {
     const fixture = await ZookeeperModeFixture.started(...ALL);
     const topic = { name: TOPIC, partitions: 1, replicationFactor: 3, assignments: [], configs: [] };
     const created = { principal: 'User:alice', topics: [topic], validateOnly: false, timeoutMs: 5_000 };

@@ -20,6 +20,8 @@ import { deletion, update } from '../write/write-group';
 import { dualWrites } from './dual-writes';
 import { syncWrites } from './sync-writes';
 
+declare const FUZZ_RUNS: number;
+
 const SEED = 20261227;
 const happening = fc.record({ kind: fc.nat(11), topic: fc.nat(3), partition: fc.nat(5), how: fc.nat(99) });
 const happenings = (maxLength: number) => fc.array(happening, { maxLength, size: 'max' });
@@ -109,7 +111,7 @@ describe('syncWrites', () => {
         }
         migration.expectSynced();
       }),
-      { seed: SEED, numRuns: 100 },
+      { seed: SEED, numRuns: Math.ceil(FUZZ_RUNS / 50) },
     );
   });
 
@@ -134,7 +136,7 @@ describe('syncWrites', () => {
         }
         migration.expectSynced();
       }),
-      { seed: SEED, numRuns: 100 },
+      { seed: SEED, numRuns: Math.ceil(FUZZ_RUNS / 50) },
     );
   });
 

@@ -16,6 +16,8 @@ import { BrokerPushes } from './broker-pushes';
 import { PushInbox, type PushedChange } from './push-inbox';
 import type { PushRequest } from './push-request';
 
+declare const FUZZ_RUNS: number;
+
 const SEED = 20261222;
 /** Small, so that changes need several requests. */
 const RECORDS_MAX = 3;
@@ -101,7 +103,7 @@ describe('brokers that receive pushed changes', () => {
           }
         }
       }),
-      { seed: SEED, numRuns: 60 },
+      { seed: SEED, numRuns: Math.ceil(FUZZ_RUNS / 80) },
     );
   });
 });

@@ -8,6 +8,8 @@ import { ZnodeStore } from '../testing/znode-store';
 import { recoveryWrites } from './recovery-writes';
 import { openZnodes } from '../znode-acl';
 
+declare const FUZZ_RUNS: number;
+
 const SEED = 20261221;
 const happening = fc.record({ kind: fc.nat(11), topic: fc.nat(3), partition: fc.nat(5), how: fc.nat(99) });
 const noTopicId = () => {
@@ -79,7 +81,7 @@ describe('a cluster in ZooKeeper', () => {
         }
         expectSame(controller, store);
       }),
-      { seed: SEED, numRuns: 100 },
+      { seed: SEED, numRuns: Math.ceil(FUZZ_RUNS / 50) },
     );
   });
 
@@ -97,7 +99,7 @@ describe('a cluster in ZooKeeper', () => {
           expectSame(controller, store);
         }
       }),
-      { seed: SEED, numRuns: 100 },
+      { seed: SEED, numRuns: Math.ceil(FUZZ_RUNS / 50) },
     );
   });
 });

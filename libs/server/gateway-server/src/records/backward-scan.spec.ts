@@ -5,6 +5,8 @@ import fc from 'fast-check';
 import { allPages, batchOf, cluster, parent, valuesOf, type Log } from '../testing/record-fixture';
 import { backwardCursorKey, CURSOR_PARTITIONS_MAX, parseBackwardCursor } from './backward-cursor';
 
+declare const FUZZ_RUNS: number;
+
 const newestFirst = true;
 const at = (ms: number, value: string) => ({ value: Buffer.from(value), timestamp: timestampMs(ms) });
 
@@ -71,7 +73,7 @@ describe('ListRecords with newest_first', () => {
           expect(await list(request)).toEqual(after.map(nameOf));
           expect(await list({ pageSize, newestFirst })).toEqual(merged(visible).map(nameOf));
         }),
-        { numRuns: 60 },
+        { numRuns: Math.ceil(FUZZ_RUNS / 80) },
       ),
     60_000,
   );
@@ -106,7 +108,7 @@ describe('ListRecords with newest_first', () => {
             expect(listed.length).toBeGreaterThanOrEqual(retained.length);
           }
         }),
-        { numRuns: 60 },
+        { numRuns: Math.ceil(FUZZ_RUNS / 80) },
       ),
     60_000,
   );
