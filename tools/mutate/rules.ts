@@ -27,6 +27,12 @@ export const SUITES: Suite[] = [
     specs: ['libs/{core/replication,core/controller,engine/log-store}/src/**/*.spec.ts'],
     seeds: CLUSTER_SEEDS,
   },
+  // The order in which a log directory's changes are executed and reported, and the memory of its writes.
+  {
+    rules: ['libs/engine/disk-queue/src/{change-queue,set-aside-changes,unwritten-ranges,write-buffer}.ts'],
+    specs: ['libs/engine/disk-queue/src/{change-queue,unwritten-ranges,write-behind-disk,write-buffer}.spec.ts'],
+    seeds: [],
+  },
   // What a tiered log uploads and deletes, and how it restarts.
   {
     rules: ['libs/engine/log-store/src/tiering/*.ts'],

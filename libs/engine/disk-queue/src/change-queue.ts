@@ -155,7 +155,7 @@ export class ChangeQueue {
       chunk.unwrittenBytes -= change.length;
       chunk.release?.();
     }
-    if (change.kind === 'pwrite' || change.kind === 'truncate') node.unwritten.finished(queued);
+    node.unwritten.finished(queued);
   }
 
   #oldest(): QueuedChange | undefined {

@@ -27,7 +27,10 @@ export class UnwrittenRanges {
 
   /** The position of the first unwritten byte. */
   get from(): number {
-    return this.#ranges.find(({ source }) => !source.isFinished)?.from ?? Infinity;
+    // The next call must not pass over the same finished ranges again.
+    const finishedCount = this.#ranges.findIndex(({ source }) => !source.isFinished);
+    this.#ranges.splice(0, finishedCount);
+    return this.#ranges[0]?.from ?? Infinity;
   }
 
   add(source: Source, from: number, to: number): void {
@@ -45,7 +48,7 @@ export class UnwrittenRanges {
     }
   }
 
-  /** Call after `source` has become finished. */
+  /** Call after each change of the file has become finished. */
   finished(source: Source): void {
     this.#finishedCount += 1;
     if (source === this.#newest) {

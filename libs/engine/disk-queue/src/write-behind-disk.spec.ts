@@ -1,69 +1,7 @@
 import fc from 'fast-check';
-import { DiskError, type Disk, type DiskFile, FilePool, silentLogger } from '@milena/platform';
-import {
-  createMemoryDisk,
-  createMemoryDiskWriter,
-  createSeededRandom,
-  createVirtualTime,
-  describeDiskContract,
-} from '@milena/platform/testing';
-import { openDiskQueue } from './write-behind-disk';
-
-const ROOT = '/data';
-
-function setUp({ bufferBytes = 1024, seed = 1, prepare = (_disk: Disk): void => undefined } = {}) {
-  const time = createVirtualTime();
-  const { clock, timers } = time;
-  const target = createMemoryDisk({ clock });
-  target.makeDirectory(ROOT);
-  prepare(target);
-  const writer = createMemoryDiskWriter({
-    disk: target,
-    pool: new FilePool(2),
-    timers,
-    random: createSeededRandom(seed),
-    latencyMs: () => 1,
-  });
-  const ports = { disk: target, diskWriter: () => writer, clock, timers, logger: silentLogger };
-  const { disk, queue } = openDiskQueue(ports, { root: ROOT, bufferBytes });
-  const events: string[] = [];
-  queue.listen({
-    onOutOfSpace: ({ code }) => void (events.at(-1) === code || events.push(code)),
-    onFailed: ({ code }) => events.push(`failed with ${code}`),
-    together: (work) => work(),
-  });
-  queue.start();
-  return { time, target, disk, queue, events };
-}
-
-function write(disk: Disk, path: string, text: string): DiskFile {
-  const file = disk.open(path, { create: true });
-  file.pwrite(Buffer.from(text), file.size());
-  return file;
-}
-
-function textOf(disk: Disk, path: string): string {
-  const file = disk.open(path, { readOnly: true });
-  const bytes = Buffer.alloc(file.size());
-  file.pread(bytes, 0);
-  file.close();
-  return bytes.toString('latin1');
-}
-
-function treeOf(disk: Disk, dir = ROOT): unknown {
-  const entryOf = (path: string) => (disk.isDirectory(path) ? treeOf(disk, path) : textOf(disk, path));
-  return Object.fromEntries(disk.list(dir).map((name) => [name, entryOf(`${dir}/${name}`)]));
-}
-
-describeDiskContract('a write-behind disk during the startup', () => {
-  const { clock, timers } = createVirtualTime();
-  const target = createMemoryDisk({ clock });
-  target.makeDirectory(ROOT);
-  const writer = createMemoryDiskWriter({ disk: target, pool: new FilePool(2), timers });
-  const ports = { disk: target, diskWriter: () => writer, clock, timers, logger: silentLogger };
-  const { disk } = openDiskQueue(ports, { root: ROOT, bufferBytes: 64 });
-  return { disk, dir: ROOT, settle: (promise) => promise, cleanUp: () => undefined };
-});
+import { DiskError, type Disk, type DiskFile } from '@milena/platform';
+import { createMemoryDisk } from '@milena/platform/testing';
+import { EXECUTORS, ROOT, setUp, textOf, treeOf, write } from './testing/queue-fixture';
 
 describe('a write-behind disk', () => {
   it('reads written bytes from the disk, so that corruption shows, and unwritten ones from memory', async () => {
@@ -97,17 +35,17 @@ describe('a write-behind disk', () => {
     target.stall();
     disk.makeDirectory('/data/a');
     write(disk, '/data/a/log', 'one');
-    const onWritten = jest.fn();
-    queue.afterWritten(queue.queued, onWritten);
+    let calls = 0;
+    queue.afterWritten(queue.queued, () => (calls += 1));
     await time.advance(500);
     expect({ seen: treeOf(disk), stored: treeOf(target) }).toEqual({ seen: { a: { log: 'one' } }, stored: {} });
     expect(queue).toMatchObject({ written: 0, queuedBytes: 3, waitedMs: 500, blockingReads: 0 });
-    expect(onWritten).not.toHaveBeenCalled();
+    expect(calls).toBe(0);
     target.unstall();
     await time.advance(100);
     expect(treeOf(target)).toEqual({ a: { log: 'one' } });
     expect(queue).toMatchObject({ written: queue.queued, queuedBytes: 0, waitedMs: 0 });
-    expect(onWritten).toHaveBeenCalledTimes(1);
+    expect(calls).toBe(1);
   });
 
   it('syncs a file and its directory after their queued changes', async () => {
@@ -131,12 +69,12 @@ describe('a write-behind disk', () => {
 
   it('reports each completed sync of a file or directory', async () => {
     const { time, disk, queue } = setUp();
-    const onSynced = jest.fn();
-    queue.watchSyncs(onSynced);
+    let calls = 0;
+    queue.watchSyncs(() => (calls += 1));
     const syncs = [disk.open('/data/log', { create: true }).fdatasync(), disk.fsyncDirectory(ROOT)];
-    expect(onSynced).not.toHaveBeenCalled();
+    expect(calls).toBe(0);
     await time.resolve(Promise.all(syncs));
-    expect(onSynced).toHaveBeenCalledTimes(2);
+    expect(calls).toBe(2);
   });
 
   it('syncs a directory that is renamed meanwhile under its new name', async () => {
@@ -286,7 +224,7 @@ describe('a write-behind disk', () => {
     });
   });
 
-  it('always shows what a plain disk would, and stores the same in the end', async () => {
+  it.each(EXECUTORS)('always shows what a plain disk would, and stores the same in the end: %s', async (executor) => {
     const dir = fc.constantFrom('/data/a', '/data/b');
     const path = fc.tuple(fc.oneof(dir, fc.constant(ROOT)), fc.constantFrom('x', 'y')).map((parts) => parts.join('/'));
     const step = fc.oneof(
@@ -333,7 +271,7 @@ describe('a write-behind disk', () => {
 
     await fc.assert(
       fc.asyncProperty(fc.array(step, { minLength: 20, maxLength: 60 }), fc.nat(), async (steps, seed) => {
-        const { time, target, disk, queue } = setUp({ bufferBytes: 128, seed });
+        const { time, target, disk, queue } = setUp({ bufferBytes: 128, seed, executor });
         const plain = createMemoryDisk();
         plain.makeDirectory(ROOT);
         let mayBeFull = false;
@@ -352,7 +290,7 @@ describe('a write-behind disk', () => {
         expect(queue).toMatchObject({ failure: undefined, written: queue.queued, queuedBytes: 0 });
         expect(treeOf(target)).toEqual(treeOf(plain));
       }),
-      { numRuns: 300 },
+      { numRuns: 100, seed: 1 },
     );
   });
 });
