@@ -10,10 +10,8 @@ const ENTRIES_MAX = 8;
 const NAME = /^epochs((?:-\d{1,10}@\d{1,16})+)\./;
 
 /**
- * The empty file `epochs-<epoch>@<start offset>-….must-not-be.deleted` in a partition directory: a second copy of the newest
- * leader epochs, which no CRC covers. leader-epoch-checkpoint has them only after a flush. The marker is renamed right after
- * the first batch of an epoch is written, so it has the epoch of every acknowledged batch unless the power has failed since,
- * and of every flushed batch in any case.
+ * The marker `epochs-…` (see the README). No CRC covers a leader epoch, and leader-epoch-checkpoint has it only after a flush.
+ * The marker has the epoch of every acknowledged batch unless the power has failed since, and of every flushed batch.
  */
 export class EpochMarker {
   /** The epochs that the marker had when the log was opened. */

@@ -2,11 +2,7 @@ import type { Offset } from '@milena/model';
 import type { PartitionLogOptions } from '../partition-log-types';
 import { NumberMarker } from './number-marker';
 
-/**
- * The empty file `tiered-<offset>` in a partition directory: the log is tiered, and has this log start offset. The first
- * segment of such a log says nothing about its start, and log-start-offset-checkpoint may be stale or missing. A start
- * that is too high would make the leader delete remote records.
- */
+/** The marker `tiered-<offset>` (see the README). A start that is too high would make the leader delete remote records. */
 export class LogStartMarker extends NumberMarker<Offset> {
   /** `names` are the files in the partition directory. */
   constructor(options: Pick<PartitionLogOptions, 'disk' | 'dir'>, names: readonly string[]) {

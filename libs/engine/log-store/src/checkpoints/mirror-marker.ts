@@ -2,10 +2,7 @@ import type { MirroredEpochs } from '@milena/replication';
 import type { PartitionLogOptions } from '../partition-log-types';
 import { NumberMarker } from './number-marker';
 
-/**
- * The empty file `mirrored-<epoch>` in a partition directory: the batches with a lower leader epoch were mirrored from
- * another cluster. Recovery needs it, because it rebuilds the producer state before the broker has any metadata.
- */
+/** The marker `mirrored-<epoch>` (see the README). Recovery rebuilds the producer state before there is any metadata. */
 export class MirrorMarker extends NumberMarker<number> implements MirroredEpochs {
   /** `names` are the files in the partition directory. */
   constructor(options: Pick<PartitionLogOptions, 'disk' | 'dir'>, names: readonly string[]) {

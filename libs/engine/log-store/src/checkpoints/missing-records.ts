@@ -6,11 +6,7 @@ const MISSING_RECORDS_FILE = 'missing-records';
 const TEXT =
   'Records that were stored here are missing. To go on without them, remove this file, restart the broker.\n';
 
-/**
- * The marker that a replica has lost records. It survives restarts, so that the replica does not become leader as if it
- * had never had them. Call `resolve` once the records are replicated again. An operator who accepts the loss deletes
- * the file.
- */
+/** The marker `missing-records` (see the README). An operator who accepts the loss deletes the file. */
 export class MissingRecords {
   constructor(
     private readonly disk: Disk,

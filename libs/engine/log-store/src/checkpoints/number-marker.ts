@@ -1,10 +1,7 @@
 import type { PartitionLogOptions } from '../partition-log-types';
 import { moveMarker } from './move-marker';
 
-/**
- * The empty file `<kind>-<number>` in a partition directory, which stores a number that may be absent. Like an
- * `OffsetMarker`, the file needs no free space and is not synced.
- */
+/** The marker `<kind>-<number>` (see the README), which may be absent. */
 export class NumberMarker<Value extends number> {
   #value: Value | undefined;
   /** The name of the file, if there is one. */

@@ -2,11 +2,7 @@ import { offset, ZERO_OFFSET, type Offset } from '@milena/model';
 import type { PartitionLogOptions } from '../partition-log-types';
 import { moveMarker } from './move-marker';
 
-/**
- * The empty file `<kind>-<offset>` in a partition directory, which stores an offset that only increases. There is no
- * file while the offset is 0. The file needs no free space, and is not synced: it is created before the change that it
- * describes, and journaling file systems persist the changes of one directory in order.
- */
+/** The marker `<kind>-<offset>` (see the README), whose offset only increases. There is no file while it is 0. */
 export class OffsetMarker {
   #offset = ZERO_OFFSET;
 

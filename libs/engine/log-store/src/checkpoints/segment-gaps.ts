@@ -10,11 +10,7 @@ interface SegmentGap {
   readonly to: Offset;
 }
 
-/**
- * The empty files `skipped-<from>-<to>` in a partition directory. Each one records an offset gap between two segments, which
- * recovery would otherwise take for a lost write. Like an `OffsetMarker`, a file is not synced, and is created before the
- * change that it describes.
- */
+/** The markers `skipped-<from>-<to>` (see the README). */
 export class SegmentGaps {
   #gaps: readonly SegmentGap[];
 

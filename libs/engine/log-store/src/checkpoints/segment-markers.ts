@@ -1,6 +1,5 @@
-// The empty file `segment-<base offset>.must-not-be.deleted` exists only while the log file of that segment does: it is created
-// after that file, and removed before it. Like an `OffsetMarker`, it is not synced. A marker without a log file therefore proves
-// that something else has deleted the segment. An offset gap or a first segment above the log start offset proves nothing.
+// The markers `segment-<offset>.must-not-be.deleted` (see the README). One without a log file proves that something else has
+// deleted the segment. An offset gap or a first segment above the log start offset proves nothing.
 import { offset, type Offset } from '@milena/model';
 import { DiskError, type Disk } from '@milena/platform';
 

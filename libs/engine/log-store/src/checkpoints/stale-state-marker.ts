@@ -4,10 +4,7 @@ import { readTextFile, replaceFile, writeFile } from './small-file';
 
 const STALE_STATE_FILE = 'stale-producer-state';
 
-/**
- * Records that the producer state, the producer snapshots and the transaction indexes of a log may have been derived
- * without some batches, which were corrupt at the time. The marker is a file, so that a restart does not lose it.
- */
+/** The marker `stale-producer-state` (see the README). It covers the producer snapshots and transaction indexes too. */
 export class StaleStateMarker {
   #offset: Offset | undefined;
 

@@ -4,14 +4,7 @@ import type { PartitionLogOptions } from '../partition-log-types';
 import { parseSegmentFileName, segmentFileName } from '../segments/segment-files';
 import { moveMarker } from './move-marker';
 
-/**
- * The empty file `<offset>.unsynced` in a partition directory. It exists while recovery-point-offset-checkpoint lags behind a
- * roll or a truncation, and it means: below the offset the log is durable, above it writes may be lost, whatever the checkpoint
- * contains. A partition directory without the marker therefore has no unsynced closed segment written by Milena.
- *
- * The marker is not synced. It is created before the change that it describes, and journaling file systems persist the changes
- * of one directory in order. A log without `isCheckpointed` never has a marker.
- */
+/** The marker `<offset>.unsynced` (see the README). A log without `isCheckpointed` never has one. */
 export class UnsyncedMarker {
   #offset: Offset | undefined;
 
