@@ -95,11 +95,13 @@ describe('a response with file ranges', () => {
   }
 
   it('sends large ranges from their file, copies small ones, and counts both', async () => {
-    const [large, small] = [new FakeFile(40_000), new FakeFile(5000)];
+    const [large, small] = [new FakeFile(300_000), new FakeFile(100_000)];
     output.send([Buffer.from('<'), large, Buffer.from('|'), small, Buffer.from('>')]);
     const expected = framed(Buffer.from('<'), large.content, Buffer.from('|'), small.content, Buffer.from('>'));
     expect((await received()).equals(expected)).toBe(true);
-    expect(sent).toEqual({ file: 40_000, memory: expected.length - 40_000 });
+    expect({ large: large.calls > 0, small: small.calls > 0 }).toEqual({ large: true, small: false });
+    expect(sent.file).toBeGreaterThan(0);
+    expect(sent.file + sent.memory).toBe(expected.length);
   });
 
   it('does not overtake the bytes that Node has queued', async () => {

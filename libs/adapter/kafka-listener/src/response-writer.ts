@@ -21,11 +21,10 @@ const SMALL_CHUNK_BYTES = 16 * 1024;
  * smaller part, the additional write would cost as much as the copy.
  */
 const UNCOPIED_BYTES = { min: 256 * 1024, max: 2 * LARGE_CHUNKS.bytes } as const;
-/**
- * The bytes of a file range that one call sends. For fewer, the additional write would cost as much as the copy. More would
- * exceed a time slice.
- */
-const FILE_BYTES = { min: 32 * 1024, max: 2 * 1024 * 1024 } as const;
+/** For a smaller part, the additional writes around a file range cost more than the copy. */
+const FILE_PART_BYTES_MIN = 256 * 1024;
+/** The bytes that one call sends from a file. More would exceed a time slice. */
+const FILE_CALL_BYTES_MAX = 2 * 1024 * 1024;
 /** Node has no event for a socket that can take bytes again. The callback of a write of this size stands for one. */
 const PROBE_BYTES = 4096;
 
@@ -140,9 +139,9 @@ export class ResponseWriter {
     const first = this.#waiting[0];
     // The call would overtake bytes that Node has queued.
     if (!isLazy(first) || this.#isSocketFull || this.#socket.writableLength > 0) return false;
-    const descriptor = this.#descriptorFor(first, this.#sentOfFirst);
+    const descriptor = this.#descriptorFor(first);
     if (descriptor === undefined) return false;
-    const length = Math.min(first.length - this.#sentOfFirst, FILE_BYTES.max);
+    const length = Math.min(first.length - this.#sentOfFirst, FILE_CALL_BYTES_MAX);
     const sent = first.fileRange?.sendTo(descriptor, this.#sentOfFirst, length);
     if (sent === undefined) return false;
     // The write that follows also reports a socket that has failed, or a file that has ended.
@@ -154,9 +153,9 @@ export class ResponseWriter {
     return true;
   }
 
-  /** Returns the descriptor of the socket, if it is worth sending the part from position `from` on out of its file. */
-  #descriptorFor(part: LazyBytes, from: number): number | undefined {
-    const isWorthwhile = part.length - from >= FILE_BYTES.min && part.fileRange !== undefined;
+  /** Returns the descriptor of the socket, if it is worth sending the part from its file. */
+  #descriptorFor(part: LazyBytes): number | undefined {
+    const isWorthwhile = part.length >= FILE_PART_BYTES_MIN && part.fileRange !== undefined;
     return isWorthwhile ? plaintextDescriptor(this.#socket) : undefined;
   }
 
@@ -213,7 +212,7 @@ export class ResponseWriter {
     let from = this.#sentOfFirst;
     for (const part of this.#waiting) {
       if (from === 0 && isLazy(part) && isSentUncopied(part, bytesMax)) break;
-      if (bytes > 0 && isLazy(part) && this.#descriptorFor(part, 0) !== undefined) break;
+      if (bytes > 0 && isLazy(part) && this.#descriptorFor(part) !== undefined) break;
       const left = part.length - from;
       const available = Buffer.isBuffer(part) ? left : part.availableBytes(from);
       bytes += available;
