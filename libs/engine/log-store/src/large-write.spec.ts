@@ -13,7 +13,8 @@ describe('a large write', () => {
     const target = createMemoryDisk({ clock });
     target.makeDirectory('/data');
     const writer = createMemoryDiskWriter({ disk: target, pool: new FilePool(2), timers });
-    const allocate = jest.spyOn(writer, 'allocate');
+    const allocate = jest.fn((bytes: number) => Buffer.alloc(bytes));
+    writer.allocate = allocate;
     const ports = { disk: target, diskWriter: () => writer, clock, timers, logger: silentLogger };
     const { disk, queue } = openDiskQueue(ports, { root: '/data', bufferBytes: 1024 });
     queue.start();
