@@ -33,7 +33,7 @@ for (const [name, matcher] of Object.entries(matchers).filter(([name]) => !name.
     const context = { customTesters, expand: state.expand, isNot: this.isNot, promise: '' };
     const { pass, message } = matcher.call(context, this.actual, ...args);
     state.assertionCalls += 1;
-    if (pass !== this.isNot) return;
+    if (pass === !this.isNot) return;
     const error = new JestAssertionError(message());
     Error.captureStackTrace(error, check);
     throw error;
