@@ -57,6 +57,10 @@ export class CachedQueuedFile implements CachedFile {
     return file !== undefined && this.has(position, target.length) && this.cache.peek(file, target, position);
   }
 
+  peekWithoutMiss(target: Buffer, position: number): boolean {
+    return this.isOpen() && !this.#mayMiss(position, target.length) && this.peek(target, position);
+  }
+
   send(socket: number, position: number, length: number): number | undefined {
     const { file } = this.slot;
     if (file === undefined || !this.isOpen() || this.isBusy) return undefined;
@@ -65,16 +69,20 @@ export class CachedQueuedFile implements CachedFile {
     return sent;
   }
 
-  /**
-   * Runs a read of the opened file in a thread, and counts it if it misses. Even a read of cached bytes makes the kernel read
-   * ahead. A miss counts at both ends of the read, which may take long.
-   */
+  /** Even a read of cached bytes makes the kernel read ahead. */
+  #mayMiss(position: number, length: number): boolean {
+    const { watchedUpTo } = this.#use;
+    if (watchedUpTo === 0) return false;
+    const { file } = this.slot;
+    const end = Math.max(position + length, Math.min(position + length + READ_AHEAD_BYTES, watchedUpTo));
+    const upTo = Math.min(end, this.node.unwritten.from, this.node.size);
+    return file === undefined || !this.cache.has(file, position, upTo - position);
+  }
+
+  /** Runs a read of the opened file in a thread. A miss counts at both ends of the read, which may take long. */
   async countMiss<T>(position: number, length: number, read: () => Promise<T>): Promise<T> {
     const use = this.#use;
-    const { file } = this.slot;
-    const end = Math.max(position + length, Math.min(position + length + READ_AHEAD_BYTES, use.watchedUpTo));
-    const upTo = Math.min(end, this.node.unwritten.from, this.node.size);
-    if (use.watchedUpTo === 0 || (file !== undefined && this.cache.has(file, position, upTo - position))) return read();
+    if (!this.#mayMiss(position, length)) return read();
     use.misses += 1;
     try {
       return await read();

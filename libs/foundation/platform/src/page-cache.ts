@@ -30,6 +30,8 @@ export interface CachedFile {
   has(position: number, length: number): boolean;
   /** Fills `target`, or returns false. */
   peek(target: Buffer, position: number): boolean;
+  /** Like `peek`, for any range. Also returns false if the kernel might then read watched bytes ahead. */
+  peekWithoutMiss(target: Buffer, position: number): boolean;
   /**
    * Like `PageCache.send`, for a range that the file `has`; undefined if it is busy. The socket gets the bytes as they are
    * now, even if the file is truncated before they leave.

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { awaitFetch } from '../fetch-records';
 import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log-config';
 import type { LogFetch } from '../partition-log-types';
-import { at, batch, corruptFile, logName, openDirectory, TOPIC_ID, valueOf } from '../testing/log-fixture';
+import { at, batch, corruptFile, logName, NOW, openDirectory, TOPIC_ID, valueOf } from '../testing/log-fixture';
 
 const BATCH_BYTES = batch(100).length;
 const BATCHES = 60;
@@ -162,5 +162,24 @@ describe('a fetch of cached records before the tail', () => {
     expect(records.fileRange?.sendTo(SOCKET, 0, records.length)).toBeUndefined();
     await pass(1);
     expect(records.fileRange?.sendTo(SOCKET, 0, records.length)).toBe(records.length);
+  });
+});
+
+describe('a search by time in the page cache', () => {
+  it('needs no thread, and still verifies its batches', async () => {
+    const { disk, log, flip } = await fixture();
+    disk.stall();
+    expect(await log.offsetForTimestampAsync(NOW, at(1050))).toMatchObject({ value: { offset: 1050 } });
+    disk.unstall();
+    flip(10 * BATCH_BYTES + 100);
+    expect(await log.offsetForTimestampAsync(NOW, at(1050))).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });
+  });
+
+  it('ends the trust in a range into which the kernel may have read ahead', async () => {
+    const { log, fetch, evict } = await fixture();
+    evict(50, 55);
+    await log.offsetForTimestampAsync(NOW, at(1050));
+    evict(0, 0);
+    expect(fetch(50, 2).kind).toBe('on-disk');
   });
 });

@@ -4,7 +4,7 @@ import { DiskError } from '@milena/platform';
 import type { LogState } from '../log-state';
 import type { LogSegment } from '../segments/log-segment';
 import { FILE_DELETED } from '../segments/placeholder';
-import { awaitSteps, unlessStale, type ReadSteps } from '../segments/read-steps';
+import { peek, runSteps, unlessStale, type FileRead, type ReadSteps } from '../segments/read-steps';
 import { parseSegmentFileName } from '../segments/segment-files';
 import { CorruptTransactionIndex } from '../segments/transaction-index';
 import { trustTime } from '../segments/trusted-ranges';
@@ -55,7 +55,16 @@ export function* readStable<T extends object>(log: LogState, read: () => ReadSte
  * CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR.
  */
 export function runRead<T>(log: LogState, read: () => ReadSteps<Result<T>>): Promise<Result<T>> {
-  return log.reads.run(() => awaitSteps(attempt(log, read)));
+  return log.reads.run(async () => runSteps(attempt(log, read), fromCachesOrThread));
+}
+
+/** The page cache may serve these reads, because they verify what they use. */
+function fromCachesOrThread(read: FileRead): number | Promise<number> {
+  const { file, target, position, skipsCopy } = read;
+  const count = peek(read);
+  if (count !== undefined) return count;
+  const isCached = skipsCopy !== true && file.pageCache()?.peekWithoutMiss(target, position) === true;
+  return isCached ? target.length : file.read(target, position);
 }
 
 function* attempt<T>(log: LogState, read: () => ReadSteps<Result<T>>): ReadSteps<Result<T>> {
