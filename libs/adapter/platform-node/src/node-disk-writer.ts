@@ -42,6 +42,8 @@ interface Batch {
 export class NodeDiskWriter implements DiskWriter {
   readonly target = nodeDisk;
   readonly isSameThread = false;
+  readonly intercept = undefined;
+  readonly onBlockingRead = undefined;
   readonly #state = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
   readonly #fields = new Float64Array(new SharedArrayBuffer(CHANGES_MAX * FIELDS * Float64Array.BYTES_PER_ELEMENT));
   readonly #bufferIds = new Map<Buffer, number>();

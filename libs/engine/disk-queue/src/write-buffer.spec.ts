@@ -71,7 +71,8 @@ describe('the write buffer', () => {
         const { disk, file } = await watched('thread', 128);
         const other = disk.open('/data/other', { create: true });
         let content = Buffer.alloc(0);
-        let [from, to] = [0, 0];
+        let from = 0;
+        let to = 0;
         for (const [index, [kind, number, more]] of steps.entries()) {
           const bytes = Buffer.from(Array.from({ length: more + 1 }, (_, at) => 1 + 8 * index + at));
           const position = kind === 'append' ? content.length : number;

@@ -91,12 +91,12 @@ export interface DiskWriter {
   readonly pool: FilePool | undefined;
   /** Whether the event loop executes the changes. It then waits for the disk anyway, so the queue caches nothing for it. */
   readonly isSameThread: boolean;
-  /** Lowers the buffer that the owner of the tree asks for. */
+  /** Lowers the buffer that the owner of the tree requests. */
   readonly bufferBytesMax?: number;
   /** For tests: returns the disk that the owner of the tree gets in place of the queue's `disk`. */
-  intercept?(disk: Disk, queue: QueueProgress): Disk;
+  readonly intercept: ((disk: Disk, queue: QueueProgress) => Disk) | undefined;
   /** For tests: called when the event loop is about to wait for a read of the file at `path`. */
-  onBlockingRead?(path: string): void;
+  readonly onBlockingRead: ((path: string) => void) | undefined;
   /** Returns memory that the thread can read. It is never freed before `close`. */
   allocate(bytes: number): Buffer;
   /**

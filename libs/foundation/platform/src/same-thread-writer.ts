@@ -8,6 +8,8 @@ export function sameThreadWriter(_root: string, target: Disk): DiskWriter {
     target,
     pool: undefined,
     isSameThread: true,
+    intercept: undefined,
+    onBlockingRead: undefined,
     allocate: (bytes) => Buffer.allocUnsafeSlow(bytes),
     execute(take, done) {
       let error: DiskError | undefined;

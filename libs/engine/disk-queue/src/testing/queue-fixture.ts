@@ -20,7 +20,7 @@ interface QueueSetting {
   readonly wrap?: (writer: DiskWriter) => Partial<DiskWriter>;
 }
 
-/** Returns a started queue on a memory disk. `events` has what its listener was told, without repetitions. */
+/** Returns a started queue on a memory disk. `events` has the calls of its listener, without repetitions. */
 export function setUp({ bufferBytes = 1024, seed = 1, executor = 'thread', prepare, wrap }: QueueSetting = {}) {
   const time = createVirtualTime();
   const { clock, timers } = time;

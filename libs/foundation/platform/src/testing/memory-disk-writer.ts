@@ -58,6 +58,8 @@ export function createMemoryDiskWriter(options: MemoryDiskWriterOptions): DiskWr
     target,
     pool,
     isSameThread: false,
+    intercept: undefined,
+    onBlockingRead: undefined,
     allocate: (bytes) => Buffer.allocUnsafeSlow(bytes),
     execute(take, done) {
       timers.after(0, () => {
