@@ -11,7 +11,7 @@ export interface LazyBytes {
   readonly isInMemory: boolean;
   /** Provides all bytes without a copy, instead of `read`. */
   lend(): LentBytes;
-  /** The same bytes in a file, if a socket may get them from there instead of by `read`. */
+  /** The range of a file from which a socket may get these bytes, instead of by `read`. */
   readonly fileRange: FileRange | undefined;
 }
 
