@@ -75,7 +75,7 @@ function failureOf(expectation: object, matcher: string, args: unknown[]): strin
   }
 }
 
-// Jest's own `expect` judges here, because the other one is under test.
+// Jest's own `expect` is the oracle here, because the other one is under test.
 it.each(CHECKS)('has the verdict and the message of Jest for %s of %p', (matcher, actual, ...args) => {
   const both = (each: { not: object }) => [each, each.not].map((expectation) => failureOf(expectation, matcher, args));
   jestExpect(both(expect(actual))).toEqual(both(jestExpect(actual)));
