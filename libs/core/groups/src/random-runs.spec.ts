@@ -12,7 +12,7 @@ interface Outcome {
   readonly violations: readonly unknown[];
 }
 
-/** Returns a function that plays a seed when it is first asked for its outcome. */
+/** Returns a function that gives the outcome of a seed, and plays each seed only once. */
 function playOnce(Run: new (random: SeededRandom) => RandomRun | ConsumerRun | StreamsRun, steps: number) {
   const outcomes: Outcome[] = [];
   const play = (seed: number): Outcome => {
