@@ -1,7 +1,6 @@
 import {
   type Clock,
   DiskError,
-  holdForWriting,
   type Disk,
   type DiskFile,
   type DiskChange,
@@ -12,7 +11,7 @@ import {
 import { CachedQueuedFile } from './cached-queued-file';
 import type { ChangeQueue } from './change-queue';
 import { isWithin, type TreeNode } from './file-tree';
-import { copyBytes, type WriteBuffer } from './write-buffer';
+import { copyBytes, holdForWriting, type WriteBuffer } from './write-buffer';
 
 /** The parts of a `WriteBehindDisk` that its files use. */
 export interface QueuedFileOwner {

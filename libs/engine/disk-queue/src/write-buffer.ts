@@ -1,5 +1,6 @@
+import { freeBuffer, holdBuffer, LARGE_BYTES, type LentBytes } from '@milena/bytes';
 import { invariant } from '@milena/model';
-import type { DiskWriter } from '@milena/platform';
+import { HELD_WRITE_BYTES_MAX, type DiskWriter } from '@milena/platform';
 import { countLeading } from './count-leading';
 
 /** A write buffer has about this many chunks, each of which is evicted at once. */
@@ -20,6 +21,18 @@ export interface Chunk {
   caches: FileCache[];
   /** Set for memory that is no part of the buffer, but was held for one write. Call it when that is finished. */
   readonly release: (() => void) | undefined;
+}
+
+/** Returns the pieces in which a large `source` can be written later without a copy of it, or undefined if it needs one. */
+export function holdForWriting(source: Uint8Array): readonly LentBytes[] | undefined {
+  if (source.length <= LARGE_BYTES) return undefined;
+  const pieces: LentBytes[] = [];
+  for (let at = 0; at < source.length; at += HELD_WRITE_BYTES_MAX) {
+    const bytes = holdBuffer(source.subarray(at, at + HELD_WRITE_BYTES_MAX));
+    if (bytes === undefined) return undefined;
+    pieces.push({ bytes, release: () => freeBuffer(bytes) });
+  }
+  return pieces;
 }
 
 /** Copies bytes. `Buffer.copy` and `set` take a much slower path if either side is shared memory. */

@@ -1,4 +1,3 @@
-import { freeBuffer, holdBuffer, LARGE_BYTES, type LentBytes } from '@milena/bytes';
 import { DiskError, type Disk, type DiskFile, type DiskSpace, type OpenOptions } from './disk';
 import type { FilePool } from './file-pool';
 
@@ -22,19 +21,7 @@ export type DiskChange =
 /** The longest write from memory that is not the writer's own. A thread gets it through one buffer of this size. */
 export const HELD_WRITE_BYTES_MAX = 4 * 1024 * 1024;
 
-/** Returns the pieces in which a large `source` can be written later without a copy of it, or undefined if it needs one. */
-export function holdForWriting(source: Uint8Array): readonly LentBytes[] | undefined {
-  if (source.length <= LARGE_BYTES) return undefined;
-  const pieces: LentBytes[] = [];
-  for (let at = 0; at < source.length; at += HELD_WRITE_BYTES_MAX) {
-    const bytes = holdBuffer(source.subarray(at, at + HELD_WRITE_BYTES_MAX));
-    if (bytes === undefined) return undefined;
-    pieces.push({ bytes, release: () => freeBuffer(bytes) });
-  }
-  return pieces;
-}
-
-/** Writes `length` bytes from `start` in `buffer`, from `DiskWriter.allocate` or `holdForWriting`, at the file's `position`. */
+/** Writes `length` bytes from `start` in `buffer`, which is from `DiskWriter.allocate` or held by the queue, at the file's `position`. */
 export interface DiskWrite {
   readonly kind: 'pwrite';
   readonly slot: FileSlot;

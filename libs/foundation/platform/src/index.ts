@@ -14,7 +14,6 @@ export { limitOpenFiles } from './limit-open-files';
 export {
   applyChange,
   HELD_WRITE_BYTES_MAX,
-  holdForWriting,
   type BatchOutcome,
   type DiskChange,
   type DiskPlatform,
