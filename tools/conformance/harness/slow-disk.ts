@@ -68,7 +68,8 @@ export const WITHOUT_CACHESTAT = 'zero copy needs Linux 6.5, and the temporary d
 
 export function hasCachestat() {
   const [major = 0, minor = 0] = release().split('.').map(Number);
-  const [ext4, xfs] = [0xef53, 0x58465342];
+  const ext4 = 0xef53;
+  const xfs = 0x58465342;
   return (major > 6 || (major === 6 && minor >= 5)) && [ext4, xfs].includes(statfsSync(tmpdir()).type);
 }
 

@@ -86,7 +86,8 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     await flipInEvictedSegment(cluster);
 
     await restart(cluster, []);
-    const [unverified, verified] = [await consume(cluster, 'cached'), await consume(cluster, 'cached')];
+    const unverified = await consume(cluster, 'cached');
+    const verified = await consume(cluster, 'cached');
     expect(unverified === 0, 'the broker trusts cached records that it has neither written nor verified');
     expect(verified > 0.7, `only ${verified} of the verified records came by sendfile`);
     note(`by sendfile: ${written.toFixed(2)} of the written bytes, ${verified.toFixed(2)} of the verified ones`);

@@ -128,7 +128,13 @@ export class BrokerNode {
     const platform = { ...base.platform, clock: time, timers: incarnation.timers(time) };
     // Disable retention until the topic's own configuration is known.
     const config = { ...DEFAULT_LOG_CONFIG, retentionMs: undefined, retentionBytes: undefined };
-    const logs = await openLogDirectory({ ...platform, path: base.dir, config, verify: undefined });
+    const logs = await openLogDirectory({
+      pageCache: undefined,
+      ...platform,
+      path: base.dir,
+      config,
+      verify: undefined,
+    });
     if (!logs.ok) throw new Error(logs.error.message);
     this.logs = logs.value;
     const channel = () => createActiveControllerChannel({ ...base, bootstrap: [CONTROLLER] });

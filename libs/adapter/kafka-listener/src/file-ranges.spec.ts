@@ -95,7 +95,8 @@ describe('a response with file ranges', () => {
   }
 
   it('sends large ranges from their file, copies small ones, and counts both', async () => {
-    const [large, small] = [new FakeFile(300_000), new FakeFile(100_000)];
+    const large = new FakeFile(300_000);
+    const small = new FakeFile(100_000);
     output.send([Buffer.from('<'), large, Buffer.from('|'), small, Buffer.from('>')]);
     const expected = framed(Buffer.from('<'), large.content, Buffer.from('|'), small.content, Buffer.from('>'));
     expect((await received()).equals(expected)).toBe(true);

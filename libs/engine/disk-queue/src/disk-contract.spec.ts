@@ -15,6 +15,6 @@ describeDiskContract('a write-behind disk during the startup', () => {
   target.makeDirectory(ROOT);
   const writer = createMemoryDiskWriter({ disk: target, pool: new FilePool(2), timers });
   const ports = { disk: target, diskWriter: () => writer, clock, timers, logger: silentLogger };
-  const { disk } = openDiskQueue(ports, { root: ROOT, bufferBytes: 64 });
+  const { disk } = openDiskQueue(ports, { root: ROOT, pageCache: undefined, bufferBytes: 64 });
   return { disk, dir: ROOT, settle: (promise) => promise, cleanUp: () => undefined };
 });

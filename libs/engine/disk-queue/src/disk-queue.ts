@@ -57,5 +57,5 @@ export interface DiskQueueOptions {
   /** The memory for queued writes, which afterwards serves as the cache of the newest bytes. */
   readonly bufferBytes: number;
   /** With it, the files of the tree have a `pageCache()`. */
-  readonly pageCache?: PageCache | undefined;
+  readonly pageCache: PageCache | undefined;
 }

@@ -16,7 +16,7 @@ describe('a large write', () => {
     const allocate = jest.fn((bytes: number) => Buffer.alloc(bytes));
     writer.allocate = allocate;
     const ports = { disk: target, diskWriter: () => writer, clock, timers, logger: silentLogger };
-    const { disk, queue } = openDiskQueue(ports, { root: '/data', bufferBytes: 1024 });
+    const { disk, queue } = openDiskQueue(ports, { root: '/data', pageCache: undefined, bufferBytes: 1024 });
     queue.start();
     const file = disk.open(PATH, { create: true });
     file.pwrite(Buffer.from('overwritten'), 0);

@@ -36,7 +36,7 @@ function queuedLog(overrides: Partial<PartitionLogOptions> = {}, memory?: Memory
   target.makeDirectory('/data');
   const diskWriter = () => createMemoryDiskWriter({ disk: target, timers });
   const ports = { disk: target, diskWriter, clock, timers, logger: silentLogger };
-  const { disk, queue } = openDiskQueue(ports, { root: '/data', bufferBytes });
+  const { disk, queue } = openDiskQueue(ports, { root: '/data', pageCache: undefined, bufferBytes });
   const log = open(target, { disk, queue, timers, ...overrides });
   queue.start();
   /** Waits until `prepare` has nothing left to do, and returns how often it had. */

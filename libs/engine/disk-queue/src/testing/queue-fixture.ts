@@ -32,7 +32,7 @@ export function setUp({ bufferBytes = 1024, seed = 1, executor = 'thread', prepa
   const warnings: unknown[] = [];
   const logger = { ...silentLogger, warn: (_: string, fields?: object) => void warnings.push(fields) };
   const ports = { disk: target, diskWriter: () => ({ ...writer, ...wrap?.(writer) }), clock, timers, logger };
-  const { disk, queue } = openDiskQueue(ports, { root: ROOT, bufferBytes });
+  const { disk, queue } = openDiskQueue(ports, { root: ROOT, pageCache: undefined, bufferBytes });
   const events: string[] = [];
   queue.listen({
     onOutOfSpace: ({ code }) => void (events.at(-1) === code || events.push(code)),

@@ -44,7 +44,13 @@ async function openDirectory(
   const seeded = createSeededRandom(1);
   const options = { disk, clock, timers, random: seeded, logger, path: '/data', config: SMALL };
   return valueOf(
-    await openLogDirectory({ diskWriter: sameThreadWriter, ...options, meter: noMeter, verify: undefined }),
+    await openLogDirectory({
+      pageCache: undefined,
+      diskWriter: sameThreadWriter,
+      ...options,
+      meter: noMeter,
+      verify: undefined,
+    }),
   );
 }
 

@@ -259,13 +259,27 @@ describe('log directory', () => {
     };
     const directory = await openDirectory(disk, time);
     expect(
-      await openLogDirectory({ diskWriter: sameThreadWriter, ...options, meter: noMeter, verify: undefined }),
+      await openLogDirectory({
+        pageCache: undefined,
+        diskWriter: sameThreadWriter,
+        ...options,
+        meter: noMeter,
+        verify: undefined,
+      }),
     ).toMatchObject({
       error: { code: 'KAFKA_STORAGE_ERROR' },
     });
     await directory.close();
     expect(
-      (await openLogDirectory({ diskWriter: sameThreadWriter, ...options, meter: noMeter, verify: undefined })).ok,
+      (
+        await openLogDirectory({
+          pageCache: undefined,
+          diskWriter: sameThreadWriter,
+          ...options,
+          meter: noMeter,
+          verify: undefined,
+        })
+      ).ok,
     ).toBe(true);
   });
 
@@ -275,7 +289,9 @@ describe('log directory', () => {
     const random = createSeededRandom(1);
     const verify = () => failure('INCONSISTENT_CLUSTER_ID', 'another cluster');
     const options = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL, verify };
-    expect(await openLogDirectory({ diskWriter: sameThreadWriter, ...options, meter: noMeter })).toMatchObject({
+    expect(
+      await openLogDirectory({ pageCache: undefined, diskWriter: sameThreadWriter, ...options, meter: noMeter }),
+    ).toMatchObject({
       error: { code: 'INCONSISTENT_CLUSTER_ID' },
     });
     expect(disk.lock('/data/.lock')).toBeDefined();

@@ -64,7 +64,7 @@ export interface LogDirectoryOptions extends TaskPlatform, DiskPlatform, Pick<Pa
   /** `log.dir.write.buffer.bytes`. Default 32 MiB. */
   readonly writeBufferBytes?: number;
   /** With it, consumers get trusted records from the page cache. */
-  readonly pageCache?: PageCache | undefined;
+  readonly pageCache: PageCache | undefined;
 }
 
 /** The partition, topic id and config of a log to open. */

@@ -18,7 +18,7 @@ export function openQueuedLog(
     void disk.fsyncDirectory(parentDirectory(root));
   }
   const ports = { disk, diskWriter: sameThreadWriter, clock, timers, logger };
-  const queued = openDiskQueue(ports, { root, bufferBytes: 1024 * 1024 });
+  const queued = openDiskQueue(ports, { root, pageCache: undefined, bufferBytes: 1024 * 1024 });
   const log = openLog({ ...options, ...queued });
   queued.queue.start();
   return log;

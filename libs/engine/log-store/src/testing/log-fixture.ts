@@ -104,7 +104,14 @@ export async function openDirectory(
   const random = createSeededRandom(1);
   const base = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL };
   return valueOf(
-    await openLogDirectory({ ...base, diskWriter: sameThreadWriter, meter: noMeter, verify: undefined, ...overrides }),
+    await openLogDirectory({
+      pageCache: undefined,
+      ...base,
+      diskWriter: sameThreadWriter,
+      meter: noMeter,
+      verify: undefined,
+      ...overrides,
+    }),
   );
 }
 

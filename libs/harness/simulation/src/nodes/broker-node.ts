@@ -421,6 +421,7 @@ export class BrokerNode implements WatchedBroker {
       const config = { ...DEFAULT_LOG_CONFIG, segmentIndexBytes: INDEX_BYTES };
       try {
         const opened = await openLogDirectory({
+          pageCache: undefined,
           ...platform,
           path,
           config,

@@ -33,7 +33,7 @@ export class MetadataDisk {
   /** Throws DiskError. */
   constructor(private readonly options: MetadataDiskOptions) {
     const { platform, dir, reserveBytes: sizeInBytes, onFailed } = options;
-    const { disk, queue } = openDiskQueue(platform, { root: dir, bufferBytes: BUFFER_BYTES });
+    const { disk, queue } = openDiskQueue(platform, { root: dir, pageCache: undefined, bufferBytes: BUFFER_BYTES });
     this.disk = this.#retrying(disk);
     this.queue = queue;
     this.reserve =

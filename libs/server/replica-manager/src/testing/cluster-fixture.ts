@@ -284,6 +284,7 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
     const writeBufferBytes = this.server.number('log.dir.write.buffer.bytes');
     for (const [index, path] of this.#directories.entries()) {
       const opening = openLogDirectory({
+        pageCache: undefined,
         ...platform,
         path,
         config: DEFAULT_LOG_CONFIG,

@@ -132,7 +132,13 @@ export class ZookeeperModeFixture {
     const outputs = { logger, tracer: this.tracer.of(`broker ${id}`), meter: noMeter };
     const storage = { disk, diskWriter: sameThreadWriter, stateStores: createMemoryStateStores() };
     const platform: Platform = { ...time, ...outputs, ...storage, random, compressor: memoryCompressor };
-    const opening = openLogDirectory({ ...platform, path: '/data', config: DEFAULT_LOG_CONFIG, verify: undefined });
+    const opening = openLogDirectory({
+      pageCache: undefined,
+      ...platform,
+      path: '/data',
+      config: DEFAULT_LOG_CONFIG,
+      verify: undefined,
+    });
     const opened = await this.time.resolve(opening);
     if (!opened.ok) throw new Error(opened.error.message);
     const serviceHost = process.server(PEER_PORT);
