@@ -1,4 +1,4 @@
-import { invariant } from '@milena/model';
+import { countLeading, invariant } from '@milena/model';
 import { isAlike, isDone, type RecordRun } from './record-run';
 
 /**
@@ -89,14 +89,7 @@ export class RecordRuns {
 
   /** Returns the index of the run that contains the offset or, if none does, of the next run. */
   #indexOf(offset: number): number {
-    let low = 0;
-    let high = this.#runs.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#runs[middle]?.last ?? 0) < offset) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countLeading(this.#runs, ({ last }) => last < offset);
   }
 }
 

@@ -1,4 +1,4 @@
-import { invariant } from '@milena/model';
+import { countLeading, invariant } from '@milena/model';
 import type {
   Clock,
   DiskError,
@@ -11,7 +11,6 @@ import type {
   DiskWriter,
   FileSlot,
 } from '@milena/platform';
-import { countLeading } from './count-leading';
 import type { DiskQueueListener } from './disk-queue';
 import type { TreeNode } from './file-tree';
 import { SetAsideChanges, type QueuedChange } from './set-aside-changes';

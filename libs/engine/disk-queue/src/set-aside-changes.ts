@@ -1,5 +1,5 @@
+import { countLeading } from '@milena/model';
 import type { DiskChange, FileSlot } from '@milena/platform';
-import { countLeading } from './count-leading';
 import type { TreeNode } from './file-tree';
 import type { Chunk } from './write-buffer';
 

@@ -1,5 +1,5 @@
+import { countLeading } from '@milena/model';
 import type { DiskChange } from '@milena/platform';
-import { countLeading } from './count-leading';
 
 /** A queued write or truncation. */
 interface Source {

@@ -1,7 +1,6 @@
 import { freeBuffer, holdBuffer, LARGE_BYTES, type LentBytes } from '@milena/bytes';
-import { invariant } from '@milena/model';
+import { countLeading, invariant } from '@milena/model';
 import { HELD_WRITE_BYTES_MAX, type DiskWriter } from '@milena/platform';
-import { countLeading } from './count-leading';
 
 /** A write buffer has about this many chunks, each of which is evicted at once. */
 const CHUNKS = 32;

@@ -1,7 +1,7 @@
 import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
 import type { PartitionLog } from './partition-log';
-import type { PartitionLogOptions } from './partition-log-types';
 import { at, batch, DIR, logName, loseTail, open, valueOf } from './testing/log-fixture';
+import type { PartitionLogOptions } from './log-options';
 
 const BATCH_BYTES = batch(2).length;
 /** The base offsets of six batches of two records. The second segment begins with the fourth batch. */

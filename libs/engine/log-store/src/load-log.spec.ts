@@ -3,7 +3,6 @@ import { DiskError } from '@milena/platform';
 import { createMemoryDisk, createRecordingLogger, type MemoryDisk } from '@milena/platform/testing';
 import { writeFile } from './checkpoints/small-file';
 import type { LogConfig } from './log-config';
-import type { PartitionLogOptions } from './partition-log-types';
 import { segmentFileName } from './segments/segment-files';
 import { compact, recordsOf, TableWriter } from './testing/keyed-log';
 import {
@@ -21,6 +20,7 @@ import {
   queueFailureOf,
 } from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
+import type { PartitionLogOptions } from './log-options';
 
 const BATCH_BYTES = batch(2).length;
 const EPOCH_AT = 15;

@@ -22,7 +22,7 @@ import { unlessCorrupt, type ScannedBatch } from './segments/batch-scan';
 import { LogSegment } from './segments/log-segment';
 import { hasMovedUp, type BatchSurroundings } from './segments/moved-base-offset';
 import { createPlaceholder, isPlaceholder } from './segments/placeholder';
-import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
+import type { LogRecovery } from './partition-log-types';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import { quarantine } from './segments/quarantine';
 import { replayProducers } from './rebuild-producers';
@@ -32,6 +32,7 @@ import { readAtStartup } from './segments/read-steps';
 import { SegmentList } from './segments/segment-list';
 import { unsupportedMagicAt } from './segments/unsupported-magic';
 import { readTextFile } from './checkpoints/small-file';
+import type { PartitionLogOptions } from './log-options';
 
 /** A log that has been loaded and recovered, and is ready for appends. */
 export interface LoadedLog {

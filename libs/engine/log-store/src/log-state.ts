@@ -3,10 +3,9 @@ import type { Offset } from '@milena/model';
 import type { LeaderEpochCache, ProducerState } from '@milena/replication';
 import type { SupersededSegments } from './compaction/superseded-segments';
 import type { DiskReads } from './disk-reads/disk-reads';
-import type { LogCorruption } from './disk-reads/read-verified';
 import type { LogConfig } from './log-config';
 import type { LogFlusher } from './log-flusher';
-import type { LogRecovery, PartitionLogOptions } from './partition-log-types';
+import type { LogRecovery } from './partition-log-types';
 import type { PartitionMetadata } from './checkpoints/partition-metadata';
 import type { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import type { EpochMarker } from './checkpoints/epoch-marker';
@@ -19,6 +18,8 @@ import type { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import type { RemoteReader } from './remote-reads/remote-reader';
 import type { SegmentList } from './segments/segment-list';
 import type { UnwrittenAppends } from './unwritten-appends';
+import type { PartitionLogOptions } from './log-options';
+import type { LogCorruption } from './integrity/corrupt-range';
 
 /** The mutable state of an open log, shared by the modules that implement its operations. */
 export interface LogState {

@@ -14,10 +14,10 @@ import { SupersededSegments } from './compaction/superseded-segments';
 import { DiskReads } from './disk-reads/disk-reads';
 import { LogFlusher } from './log-flusher';
 import type { LogState } from './log-state';
-import type { PartitionLogOptions } from './partition-log-types';
 import { PartitionLog } from './partition-log';
 import { SegmentList } from './segments/segment-list';
 import { UnwrittenAppends } from './unwritten-appends';
+import type { PartitionLogOptions } from './log-options';
 
 /**
  * Creates the log of a partition that has no directory yet. The first append creates the directory, so thousands of

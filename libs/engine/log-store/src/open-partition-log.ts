@@ -5,7 +5,6 @@ import { loadLog } from './load-log';
 import { DiskReads } from './disk-reads/disk-reads';
 import { LogFlusher } from './log-flusher';
 import type { LogState } from './log-state';
-import type { PartitionLogOptions } from './partition-log-types';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { PartitionLog } from './partition-log';
 import { OffsetMarker } from './checkpoints/offset-marker';
@@ -13,6 +12,7 @@ import { parentDirectory } from './checkpoints/small-file';
 import type { SegmentList } from './segments/segment-list';
 import { undoInterruptedRestart } from './tiering/restart-log';
 import { UnwrittenAppends } from './unwritten-appends';
+import type { PartitionLogOptions } from './log-options';
 
 /**
  * Stores the checksums of the transaction indexes that recovery has rebuilt, or that had none. A full disk must not

@@ -21,7 +21,6 @@ import { deleteOldSegments, deleteRecordsBefore } from './segments/delete-segmen
 import { LogIntegrity } from './integrity/log-integrity';
 import { findGapStart } from './disk-reads/find-gap-start';
 import { PreparedChange } from './disk-reads/prepared-change';
-import type { LogCorruption } from './disk-reads/read-verified';
 import { runRead } from './disk-reads/run-read';
 import { fetchRecords, type FetchAttempt } from './fetch-records';
 import type { LogConfig } from './log-config';
@@ -46,6 +45,7 @@ import type { ReadSteps } from './segments/read-steps';
 import type { AbortedTransaction } from './segments/transaction-index';
 import { LogTiering } from './tiering/log-tiering';
 import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
+import type { LogCorruption } from './integrity/corrupt-range';
 
 /**
  * The log of one partition on disk, in Kafka's file format, used for both data partitions and the metadata log. It has

@@ -12,7 +12,6 @@ import {
 import { encodeTransactionMarker } from '@milena/record-batch';
 import { ALL_EPOCHS_MIRRORED } from '@milena/replication';
 import type { PartitionLog } from './partition-log';
-import type { PartitionLogOptions } from './partition-log-types';
 import {
   at,
   batch,
@@ -27,6 +26,7 @@ import {
   SMALL,
   valueOf,
 } from './testing/log-fixture';
+import type { PartitionLogOptions } from './log-options';
 
 /** Opens the log behind a queue whose buffer is so small that nearly every read misses it. */
 function queuedLog(overrides: Partial<PartitionLogOptions> = {}, memory?: MemoryDisk, bufferBytes = 256) {

@@ -5,7 +5,6 @@ import { DiskError } from '@milena/platform';
 import { createMemoryDisk, createRecordingLogger, type MemoryDisk } from '@milena/platform/testing';
 import { parseOffsetCheckpoint } from './checkpoints/offset-checkpoint';
 import { readTextFile, writeFile } from './checkpoints/small-file';
-import type { PartitionLogOptions } from './partition-log-types';
 import { segmentFileName } from './segments/segment-files';
 import { compact, TableWriter } from './testing/keyed-log';
 import {
@@ -25,6 +24,7 @@ import {
   queueFailureOf,
 } from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
+import type { PartitionLogOptions } from './log-options';
 
 const TESTDATA = join(__dirname, '..', 'testdata');
 const BATCH_BYTES = batch(2).length;

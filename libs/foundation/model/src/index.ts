@@ -51,6 +51,7 @@ export {
 } from './group-lag';
 export { clampCommittedOffset, clampOffset, type ReadableOffsets } from './group-offsets';
 export { checkOffsetReached, outOfRangeWarnings, type RequestedOffset } from './reset-offsets';
+export { countLeading, countWhile } from './binary-search';
 export { runAtOnce, runFirstStep, type Steps } from './steps';
 export { KeyCounts } from './key-counts';
 export { LruCache } from './lru-cache';

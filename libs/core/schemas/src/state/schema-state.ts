@@ -1,4 +1,4 @@
-import { addToSet, isSameList, unreachable, type KeyedBytes, type SchemaReference } from '@milena/model';
+import { addToSet, countLeading, isSameList, unreachable, type KeyedBytes, type SchemaReference } from '@milena/model';
 import { decodeRecord, type SkippedRecord } from '../records/decode-record';
 import { encodeKey } from '../records/encode-record';
 import { KeySpellings } from '../records/key-spellings';
@@ -73,14 +73,7 @@ export function versionRecord({ subject, version, schema, deleted, extra }: Subj
 
 /** Returns the index of the first version that is at least `version`. */
 function positionOf(versions: readonly SubjectVersion[], version: number): number {
-  let low = 0;
-  let high = versions.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((versions[middle]?.version ?? version) < version) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countLeading(versions, (each) => each.version < version);
 }
 
 function addTo<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {

@@ -1,9 +1,9 @@
 import { NO_EPOCH, offset } from '@milena/model';
 import type { BatchHeader } from '@milena/record-batch';
 import { LeaderEpochCache, type EpochEntry } from '@milena/replication';
-import type { PartitionLogOptions } from '../partition-log-types';
 import { moveMarker } from './move-marker';
 import { OWN_MARKER_SUFFIX } from './segment-markers';
+import type { PartitionLogOptions } from '../log-options';
 
 /** As many as fit into a file name of 255 bytes. */
 const ENTRIES_MAX = 8;

@@ -1,5 +1,5 @@
-import type { PartitionLogOptions } from '../partition-log-types';
 import { moveMarker } from './move-marker';
+import type { PartitionLogOptions } from '../log-options';
 
 /** The marker `<kind>-<number>` (see the README), which may be absent. */
 export class NumberMarker<Value extends number> {

@@ -1,6 +1,6 @@
 import { offset, ZERO_OFFSET, type Offset } from '@milena/model';
-import type { PartitionLogOptions } from '../partition-log-types';
 import { moveMarker } from './move-marker';
+import type { PartitionLogOptions } from '../log-options';
 
 /** The marker `<kind>-<offset>` (see the README), whose offset only increases. There is no file while it is 0. */
 export class OffsetMarker {

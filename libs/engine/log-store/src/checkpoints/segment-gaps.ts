@@ -1,6 +1,6 @@
 import { offset, type Offset } from '@milena/model';
-import type { PartitionLogOptions } from '../partition-log-types';
 import type { SegmentList } from '../segments/segment-list';
+import type { PartitionLogOptions } from '../log-options';
 
 /** The offsets between two adjacent segments. */
 interface SegmentGap {

@@ -1,4 +1,4 @@
-import { minOffset, type Offset } from '@milena/model';
+import { countLeading, minOffset, type Offset } from '@milena/model';
 import type { BatchHeader } from '@milena/record-batch';
 import type { LogState } from '../log-state';
 import type { AbortedTransaction } from '../segments/transaction-index';
@@ -21,14 +21,7 @@ export class AbortedRecords {
   has({ isTransactional, producerId, baseOffset }: BatchHeader): boolean {
     const transactions = isTransactional ? this.#transactions.get(producerId) : undefined;
     if (transactions === undefined) return false;
-    let low = 0;
-    let high = transactions.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((transactions[middle]?.lastOffset ?? 0) < baseOffset) low = middle + 1;
-      else high = middle;
-    }
-    const next = transactions[low];
+    const next = transactions[countLeading(transactions, ({ lastOffset }) => lastOffset < baseOffset)];
     return next !== undefined && next.firstOffset <= baseOffset;
   }
 }

@@ -1,5 +1,5 @@
-import type { PartitionLogOptions } from '../partition-log-types';
 import type { LogSegment } from '../segments/log-segment';
+import type { PartitionLogOptions } from '../log-options';
 
 /** How long replaced segment files remain for pending reads: Kafka's default for `file.delete.delay.ms`. */
 const DELETE_DELAY_MS = 60_000;

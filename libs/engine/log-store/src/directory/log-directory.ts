@@ -32,10 +32,10 @@ import { MissingRecords } from '../checkpoints/missing-records';
 import type { LogConfig } from '../log-config';
 import { newPartitionLog } from '../new-partition-log';
 import { openPartitionLog } from '../open-partition-log';
-import type { PartitionLogOptions } from '../partition-log-types';
 import { retiredName, type RetiredDirectories } from './retired-directories';
 import { StrayDirectories, type StrayDirectory } from './stray-directories';
 import type { PartitionLog } from '../partition-log';
+import type { PartitionLogOptions } from '../log-options';
 
 /** Maximum number of logs that `flushAll` and `close` fsync concurrently. */
 const FLUSHES_MAX = 16;

@@ -15,10 +15,10 @@ import { MissingRecords } from '../checkpoints/missing-records';
 import { DiskReads } from '../disk-reads/disk-reads';
 import { LogDirectory, type LogDirectoryOptions } from './log-directory';
 import { openPartitionLog } from '../open-partition-log';
-import type { PartitionLogOptions } from '../partition-log-types';
 import { parentDirectory } from '../checkpoints/small-file';
 import { RetiredDirectories } from './retired-directories';
 import type { PartitionLog } from '../partition-log';
+import type { PartitionLogOptions } from '../log-options';
 
 const LOCK_FILE = '.lock';
 const WRITE_BUFFER_BYTES = 32 * 1024 * 1024;

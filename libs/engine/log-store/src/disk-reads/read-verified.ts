@@ -18,6 +18,7 @@ import type { LogSegment } from '../segments/log-segment';
 import type { ReadSteps } from '../segments/read-steps';
 import type { BatchRange } from '../segments/trusted-ranges';
 import { LargeBatch } from './large-batch';
+import type { LogCorruption } from '../integrity/corrupt-range';
 
 /** A segment with the size and end offset that it had when a read began. */
 export interface SegmentView {
@@ -31,16 +32,6 @@ export interface SegmentView {
   readonly onEpochCorrected: (corruption: LogCorruption) => void;
   /** Called when a read has found batches intact in the file. */
   readonly onVerified: (range: BatchRange) => void;
-}
-
-/** The place at which a read found corrupt data. */
-export interface LogCorruption {
-  readonly segmentBaseOffset: Offset;
-  /** File position of the corrupt batch. */
-  readonly position: number;
-  /** The first offset that could not be read. */
-  readonly offset: Offset;
-  readonly reason: string;
 }
 
 /** The reason for a corrupt batch that has only a wrong leader epoch. */

@@ -8,7 +8,8 @@ import { peek, runSteps, unlessStale, type FileRead, type ReadSteps } from '../s
 import { parseSegmentFileName } from '../segments/segment-files';
 import { CorruptTransactionIndex } from '../segments/transaction-index';
 import { trustTime } from '../segments/trusted-ranges';
-import { CorruptBatch, type LogCorruption, type SegmentView } from './read-verified';
+import { CorruptBatch, type SegmentView } from './read-verified';
+import type { LogCorruption } from '../integrity/corrupt-range';
 
 /** How often a read starts over because the log changed under it. */
 const ATTEMPTS_MAX = 4;

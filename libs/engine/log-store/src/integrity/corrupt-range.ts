@@ -11,3 +11,13 @@ export interface CorruptRange {
   /** The first defect in the range, such as `CRC mismatch`. */
   readonly reason: string;
 }
+
+/** The place at which a read found corrupt data. */
+export interface LogCorruption {
+  readonly segmentBaseOffset: Offset;
+  /** File position of the corrupt batch. */
+  readonly position: number;
+  /** The first offset that could not be read. */
+  readonly offset: Offset;
+  readonly reason: string;
+}

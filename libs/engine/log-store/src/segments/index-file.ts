@@ -1,3 +1,4 @@
+import { countWhile } from '@milena/model';
 import { DiskError, type Disk, type DiskFile } from '@milena/platform';
 import type { ReadSteps } from './read-steps';
 
@@ -10,17 +11,6 @@ export const BUFFERED_ENTRIES = 32;
 export interface FoundEntry {
   readonly index: number;
   readonly entry: Buffer;
-}
-
-/** Binary search for the number of leading indexes below `count` that satisfy `holds`. */
-export function countWhile(count: number, holds: (index: number) => boolean): number {
-  let low = 0;
-  for (let high = count; low < high;) {
-    const middle = (low + high) >>> 1;
-    if (holds(middle)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** The first `count` entries of an index. `last` is all that the index needs of them once the others are gone. */

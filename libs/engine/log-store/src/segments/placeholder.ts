@@ -3,8 +3,8 @@
 import type { Offset } from '@milena/model';
 import type { Disk, DiskFile } from '@milena/platform';
 import { BATCH_HEADER_BYTES } from '@milena/record-batch';
-import type { PartitionLogOptions } from '../partition-log-types';
 import { segmentFileName, type SegmentFileKind } from './segment-files';
+import type { PartitionLogOptions } from '../log-options';
 
 /** No interrupted append leaves this many zeros and nothing else: it is less than a batch, but includes the magic. */
 const PLACEHOLDER_BYTES = BATCH_HEADER_BYTES - 1;

@@ -1,7 +1,7 @@
 import { DiskError, type DiskFile } from '@milena/platform';
-import type { PartitionLogOptions } from '../partition-log-types';
 import { FileWindow } from './file-window';
 import type { LogSegment } from './log-segment';
+import type { PartitionLogOptions } from '../log-options';
 
 const CHUNK_BYTES = 1024 * 1024;
 

@@ -1,5 +1,4 @@
-import { invariant, type Offset } from '@milena/model';
-import { countWhile } from './index-file';
+import { countLeading, invariant, type Offset } from '@milena/model';
 import type { LogSegment } from './log-segment';
 
 /**
@@ -116,8 +115,7 @@ export class SegmentList {
 
   /** Index of the last segment with a base offset of at most `at`; -1 when there is none. */
   #floorIndex(at: Offset): number {
-    const segments = this.#segments;
-    return countWhile(segments.length, (index) => (segments[index] as LogSegment).baseOffset <= at) - 1;
+    return countLeading(this.#segments, ({ baseOffset }) => baseOffset <= at) - 1;
   }
 
   #at(index: number): LogSegment {

@@ -1,7 +1,7 @@
 import { extendCrc32c, MalformedInput } from '@milena/bytes';
-import type { Offset } from '@milena/model';
+import { countLeading, countWhile, type Offset } from '@milena/model';
 import { DiskError, type Disk } from '@milena/platform';
-import { BLOCK_ENTRIES, countWhile, IndexFile } from './index-file';
+import { BLOCK_ENTRIES, IndexFile } from './index-file';
 import { readAtStartup, type ReadSteps } from './read-steps';
 
 const ENTRY_BYTES = 34;
@@ -270,8 +270,7 @@ export class TransactionIndex {
   /** Returns the first block with an abort marker at or after offset `at`, or else the number of blocks. */
   #blockWith(at: Offset): number {
     if (this.#isCorrupt) throw new CorruptTransactionIndex(this.baseOffset);
-    const blocks = this.#blocks;
-    return countWhile(blocks.length, (block) => (blocks[block] as Prefix).lastOffset < at);
+    return countLeading(this.#blocks, ({ lastOffset }) => lastOffset < at);
   }
 
   #bounds(block: number): readonly [before: Prefix, after: Prefix] {

@@ -4,7 +4,7 @@ import { createVirtualTime } from '@milena/platform/testing';
 import { parentDirectory } from '../checkpoints/small-file';
 import { openPartitionLog } from '../open-partition-log';
 import type { PartitionLog } from '../partition-log';
-import type { PartitionLogOptions } from '../partition-log-types';
+import type { PartitionLogOptions } from '../log-options';
 
 /** Opens a log as its owner does: recovery runs on a new queue, which then starts. The same thread executes its changes. */
 export function openQueuedLog(

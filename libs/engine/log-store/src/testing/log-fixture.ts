@@ -21,7 +21,7 @@ import type { LogDirectory, LogDirectoryOptions } from '../directory/log-directo
 import { openLogDirectory } from '../directory/open-log-directory';
 import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log-config';
 import { openPartitionLog } from '../open-partition-log';
-import type { FetchedRecords, LogRead, PartitionLogOptions } from '../partition-log-types';
+import type { FetchedRecords, LogRead } from '../partition-log-types';
 import { segmentFileName } from '../segments/segment-files';
 import { fetchAsync } from '../disk-reads/read-batches';
 import { findByTimestamp, findMaxTimestamp } from '../disk-reads/search-by-time';
@@ -30,6 +30,7 @@ import { readAtStartup } from '../segments/read-steps';
 import { fetchResult, fetchTail } from '../fetch-records';
 import type { PartitionLog } from '../partition-log';
 import { openQueuedLog } from './index';
+import type { PartitionLogOptions } from '../log-options';
 
 /** Partition directory of the log under test. */
 export const DIR = '/data/orders-0';
