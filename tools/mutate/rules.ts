@@ -20,8 +20,8 @@ export const SUITES: Suite[] = [
     rules: [
       'libs/core/replication/src/*.ts',
       'libs/core/controller/src/partitions/*.ts',
-      'libs/engine/log-store/src/{load-log,plan-truncation,rebuild-producers,truncate-log}.ts',
-      'libs/engine/log-store/src/segments/scan-valid-batches.ts',
+      'libs/engine/log-store/src/*/{load-log,plan-truncation,rebuild-producers,truncate-log}.ts',
+      'libs/engine/log-store/src/recovery/scan-valid-batches.ts',
       'libs/engine/log-store/src/directory/open-log-directory.ts',
     ],
     specs: ['libs/{core/replication,core/controller,engine/log-store}/src/**/*.spec.ts'],

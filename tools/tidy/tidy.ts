@@ -265,6 +265,7 @@ checkDependencies();
 checkOutputDirectories();
 checkCycles();
 checkDirectoryCycles('libs/server/replica-manager/src/');
+checkDirectoryCycles('libs/engine/log-store/src/');
 checkDocstrings();
 checkVocabulary();
 checkDecisionIndex();

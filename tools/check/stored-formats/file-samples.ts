@@ -15,7 +15,7 @@ import { NumberMarker } from '../../../libs/engine/log-store/src/checkpoints/num
 import { OffsetMarker } from '../../../libs/engine/log-store/src/checkpoints/offset-marker.ts';
 import { PartitionMetadata } from '../../../libs/engine/log-store/src/checkpoints/partition-metadata.ts';
 import { encodeProducerSnapshot } from '../../../libs/engine/log-store/src/checkpoints/producer-snapshot.ts';
-import { SegmentGaps } from '../../../libs/engine/log-store/src/checkpoints/segment-gaps.ts';
+import { SegmentGaps } from '../../../libs/engine/log-store/src/segments/segment-gaps.ts';
 import { markSegment } from '../../../libs/engine/log-store/src/checkpoints/segment-markers.ts';
 import { StaleStateMarker } from '../../../libs/engine/log-store/src/checkpoints/stale-state-marker.ts';
 import { UnsyncedMarker } from '../../../libs/engine/log-store/src/checkpoints/unsynced-marker.ts';

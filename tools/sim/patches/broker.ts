@@ -37,14 +37,12 @@ export const BROKER_BUGS: PatchedBug[] = [
   {
     bug: 'a fetch from disk reads beyond the high watermark',
     profile: 'cluster',
-    patches: [{ file: 'disk-reads/read-batches.ts', find: 'nextOffset > upTo', replace: 'false' }],
+    patches: [{ file: 'reads/read-batches.ts', find: 'nextOffset > upTo', replace: 'false' }],
   },
   {
     bug: 'a fetch from disk omits the aborted transactions',
     profile: 'cluster',
-    patches: [
-      { file: 'disk-reads/read-batches.ts', find: 'yield* abortedIn(log, read.from, found.value)', replace: '[]' },
-    ],
+    patches: [{ file: 'reads/read-batches.ts', find: 'yield* abortedIn(log, read.from, found.value)', replace: '[]' }],
   },
   {
     bug: 'tombstones and markers are removed behind an absent replica',

@@ -1,4 +1,4 @@
-export { DEFAULT_LOG_CONFIG, type LogConfig } from './log-config';
+export { DEFAULT_LOG_CONFIG, type LogConfig } from './base/log-config';
 export type {
   FailedFetch,
   FetchedRecords,
@@ -8,13 +8,13 @@ export type {
   LogReadResult,
   ReadyFetch,
   TimestampedOffset,
-} from './partition-log-types';
+} from './state/partition-log-types';
 export type { CleanablePart } from './compaction/cleanable-part';
 export type { Compaction } from './compaction/compaction-request';
 export type { AbortedTransaction } from './segments/transaction-index';
-export { awaitFetch, fetchResult, type DeferredFetch, type FetchAttempt } from './fetch-records';
-export { openPartitionLog } from './open-partition-log';
-export type { RecoveryRules } from './recovery-rules';
+export { awaitFetch, fetchResult, type DeferredFetch, type FetchAttempt } from './reads/fetch-records';
+export { openPartitionLog } from './log/open-partition-log';
+export type { RecoveryRules } from './base/recovery-rules';
 export type { LogDirectory, LogDirectoryOptions } from './directory/log-directory';
 export type { CheckpointedOffset } from './checkpoints/offset-checkpoint';
 export type { MissingRecords } from './checkpoints/missing-records';
@@ -31,13 +31,13 @@ export {
   runSteps,
   unlessStale,
   type ReadSteps,
-} from './segments/read-steps';
-export type { PartitionLog } from './partition-log';
-export type { CorruptRange } from './integrity/corrupt-range';
+} from './base/read-steps';
+export type { PartitionLog } from './log/partition-log';
+export type { CorruptRange } from './segments/corrupt-range';
 export type { DiscardedRange } from './integrity/discard-corrupt';
 export type { CopySource } from './integrity/fetch-copy';
 export type { SegmentScan } from './integrity/log-integrity';
 export { decodeProducerSnapshot, encodeProducerSnapshot } from './checkpoints/producer-snapshot';
 export type { UploadBacklog } from './tiering/log-tiering';
 export type { UploadMark, UploadSource } from './tiering/upload-source';
-export type { RemoteMiss, RemoteReader, RemoteSearch, TieredLog } from './remote-reads/remote-reader';
+export type { RemoteMiss, RemoteReader, RemoteSearch, TieredLog } from './state/remote-reader';

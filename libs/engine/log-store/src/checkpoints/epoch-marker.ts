@@ -3,7 +3,7 @@ import type { BatchHeader } from '@milena/record-batch';
 import { LeaderEpochCache, type EpochEntry } from '@milena/replication';
 import { moveMarker } from './move-marker';
 import { OWN_MARKER_SUFFIX } from './segment-markers';
-import type { PartitionLogOptions } from '../log-options';
+import type { PartitionLogOptions } from '../base/log-options';
 
 /** As many as fit into a file name of 255 bytes. */
 const ENTRIES_MAX = 8;

@@ -1,6 +1,6 @@
 import type { Offset } from '@milena/model';
 import { NumberMarker } from './number-marker';
-import type { PartitionLogOptions } from '../log-options';
+import type { PartitionLogOptions } from '../base/log-options';
 
 /** The marker `tiered-<offset>` (see the README). A start that is too high would make the leader delete remote records. */
 export class LogStartMarker extends NumberMarker<Offset> {

@@ -1,6 +1,6 @@
 import type { MirroredEpochs } from '@milena/replication';
 import { NumberMarker } from './number-marker';
-import type { PartitionLogOptions } from '../log-options';
+import type { PartitionLogOptions } from '../base/log-options';
 
 /** The marker `mirrored-<epoch>` (see the README). Recovery rebuilds the producer state before there is any metadata. */
 export class MirrorMarker extends NumberMarker<number> implements MirroredEpochs {

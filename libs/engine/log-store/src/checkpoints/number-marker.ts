@@ -1,5 +1,5 @@
 import { moveMarker } from './move-marker';
-import type { PartitionLogOptions } from '../log-options';
+import type { PartitionLogOptions } from '../base/log-options';
 
 /** The marker `<kind>-<number>` (see the README), which may be absent. */
 export class NumberMarker<Value extends number> {

@@ -1,6 +1,6 @@
 import { offset, ZERO_OFFSET, type Offset } from '@milena/model';
 import { moveMarker } from './move-marker';
-import type { PartitionLogOptions } from '../log-options';
+import type { PartitionLogOptions } from '../base/log-options';
 
 /** The marker `<kind>-<offset>` (see the README), whose offset only increases. There is no file while it is 0. */
 export class OffsetMarker {

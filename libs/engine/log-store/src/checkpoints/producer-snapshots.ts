@@ -3,8 +3,8 @@ import { ZERO_OFFSET, type Offset } from '@milena/model';
 import { DiskError, type Disk, type Logger } from '@milena/platform';
 import type { ProducerEntry, ProducerState } from '@milena/replication';
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot';
-import { readBytes, type ReadSteps } from '../segments/read-steps';
-import { parseSegmentFileName, segmentFileName } from '../segments/segment-files';
+import { readBytes, type ReadSteps } from '../base/read-steps';
+import { parseSegmentFileName, segmentFileName } from '../base/segment-files';
 import { writeFile } from './small-file';
 
 /** The producer state loaded from a snapshot. It covers all records below `offset`. */

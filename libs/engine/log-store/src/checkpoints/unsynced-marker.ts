@@ -1,8 +1,8 @@
 import { minOffset, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
-import { parseSegmentFileName, segmentFileName } from '../segments/segment-files';
+import { parseSegmentFileName, segmentFileName } from '../base/segment-files';
 import { moveMarker } from './move-marker';
-import type { PartitionLogOptions } from '../log-options';
+import type { PartitionLogOptions } from '../base/log-options';
 
 /** The marker `<offset>.unsynced` (see the README). A log without `isCheckpointed` never has one. */
 export class UnsyncedMarker {

@@ -1,6 +1,6 @@
 import { countLeading, minOffset, type Offset } from '@milena/model';
 import type { BatchHeader } from '@milena/record-batch';
-import type { LogState } from '../log-state';
+import type { LogState } from '../state/log-state';
 import type { AbortedTransaction } from '../segments/transaction-index';
 
 /** The aborted transactions in a range of a log, used to recognize aborted batches during compaction. */

@@ -2,7 +2,7 @@ import type { Offset } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import { readBatchHeader } from '@milena/record-batch';
 import { LogSegment, type SegmentBatch } from '../segments/log-segment';
-import { segmentFileName } from '../segments/segment-files';
+import { segmentFileName } from '../base/segment-files';
 import type { AbortedTransaction } from '../segments/transaction-index';
 
 /** File suffix of a cleaned segment while compaction writes it, as in Kafka. */

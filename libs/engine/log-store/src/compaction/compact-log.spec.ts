@@ -3,7 +3,7 @@ import { createMemoryDisk, createSeededRandom, type CrashMode, type MemoryDisk }
 import fc from 'fast-check';
 import { compact, later, recordsOf, TableWriter, type Rows } from '../testing/keyed-log';
 import { open, SMALL } from '../testing/log-fixture';
-import type { PartitionLog } from '../partition-log';
+import type { PartitionLog } from '../log/partition-log';
 
 const MINUTE = 60_000;
 

@@ -1,10 +1,10 @@
 import { MalformedInput } from '@milena/bytes';
 import { failure, maxOffset, minOffset, success, type Offset, type Result } from '@milena/model';
 import { DiskError } from '@milena/platform';
-import { findAborted } from '../query-log';
-import { CorruptBatch } from '../disk-reads/read-verified';
-import { reportCorruption, reportIfCorruptIndex } from '../disk-reads/run-read';
-import type { LogState } from '../log-state';
+import { findAborted } from '../reads/query-log';
+import { CorruptBatch } from '../reads/read-verified';
+import { reportCorruption, reportIfCorruptIndex } from '../reads/run-read';
+import type { LogState } from '../state/log-state';
 import type { LogSegment } from '../segments/log-segment';
 import { AbortedRecords, stableOffsetUpTo } from './aborted-records';
 import { BatchFilter } from './batch-filter';

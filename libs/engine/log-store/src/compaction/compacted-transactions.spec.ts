@@ -9,7 +9,7 @@ import {
 } from '@milena/record-batch';
 import { compact, later, recordsOf } from '../testing/keyed-log';
 import { abortedIn, at, batch, NOW, open, readNow, SMALL, valueOf } from '../testing/log-fixture';
-import type { PartitionLog } from '../partition-log';
+import type { PartitionLog } from '../log/partition-log';
 
 const SEGMENTS = { ...SMALL, segmentBytes: 600 };
 const VALUE = 'v'.repeat(100);

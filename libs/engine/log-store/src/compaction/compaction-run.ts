@@ -1,13 +1,13 @@
 import { MalformedInput } from '@milena/bytes';
 import type { Offset } from '@milena/model';
 import { BATCH_HEADER_BYTES, batchesOf, STORED_RECORDS_BYTES_MAX, type BatchHeader } from '@milena/record-batch';
-import { awaitWrites } from '../await-writes';
-import { findBoundary } from '../disk-reads/find-boundary';
-import { readVerified } from '../disk-reads/read-verified';
-import { viewOf } from '../disk-reads/run-read';
-import type { LogState } from '../log-state';
+import { awaitWrites } from '../state/await-writes';
+import { findBoundary } from '../reads/find-boundary';
+import { readVerified } from '../reads/read-verified';
+import { viewOf } from '../reads/run-read';
+import type { LogState } from '../state/log-state';
 import type { LogSegment } from '../segments/log-segment';
-import { awaitSteps, type ReadSteps } from '../segments/read-steps';
+import { awaitSteps, type ReadSteps } from '../base/read-steps';
 import type { CompactionRequest } from './compaction-request';
 
 /** Decompressed bytes that compaction processes between two pauses: about 1 to 2 ms of work. */

@@ -4,7 +4,7 @@ import { createMemoryDisk, memoryCompressor, type MemoryDisk, createVirtualTime 
 import { BATCH_HEADER_BYTES, batchesOf } from '@milena/record-batch';
 import { compact, recordsOf, TableWriter } from '../testing/keyed-log';
 import { at, batch, DIR, locate, open, readNow, SMALL, valueOf } from '../testing/log-fixture';
-import type { PartitionLog } from '../partition-log';
+import type { PartitionLog } from '../log/partition-log';
 
 const SEGMENTS = { ...SMALL, segmentBytes: 600 };
 const VALUE = 'v'.repeat(100);

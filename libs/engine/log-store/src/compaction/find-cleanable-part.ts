@@ -1,5 +1,5 @@
 import { maxOffset } from '@milena/model';
-import type { LogState } from '../log-state';
+import type { LogState } from '../state/log-state';
 import type { CleanableBounds, CleanablePart } from './cleanable-part';
 
 /** Implements `PartitionLog.cleanable`: finds the closed segments that are eligible for compaction. */

@@ -1,4 +1,4 @@
-import type { LogConfig } from '../log-config';
+import type { LogConfig } from '../base/log-config';
 import { INT32_MAX, type LogSegment } from '../segments/log-segment';
 
 /** The segment properties that determine which segments compaction merges. */

@@ -1,12 +1,12 @@
 import { invariant, type Offset } from '@milena/model';
 import type { Disk, Logger } from '@milena/platform';
 import { markSegment, unmarkSegment } from '../checkpoints/segment-markers';
-import type { LogState } from '../log-state';
+import type { LogState } from '../state/log-state';
 import { scanHeaders } from '../segments/batch-scan';
-import { readAtStartup } from '../segments/read-steps';
+import { readAtStartup } from '../base/read-steps';
 import type { LogSegment } from '../segments/log-segment';
-import { parseSegmentFileName, segmentFileName } from '../segments/segment-files';
-import { failLogOnError } from '../truncate-log';
+import { parseSegmentFileName, segmentFileName } from '../base/segment-files';
+import { failLogOnError } from '../changes/truncate-log';
 import { CLEANED, RENAMED_KINDS, SWAP, type CleanedSegment } from './cleaned-segment';
 
 /**

@@ -20,7 +20,7 @@ import {
 } from '../testing/log-fixture';
 import type { LogDirectory } from './log-directory';
 import { openLogDirectory } from './open-log-directory';
-import type { PartitionLog } from '../partition-log';
+import type { PartitionLog } from '../log/partition-log';
 
 const ORDERS: TopicPartition = { topic: 'orders', partition: 0 };
 const random = createSeededRandom(22);

@@ -29,13 +29,13 @@ import { CLEAN_SHUTDOWN_FILE, writeCleanShutdown } from '../checkpoints/clean-sh
 import type { DirectoryCheckpoints } from '../checkpoints/directory-checkpoints';
 import type { CheckpointedOffset } from '../checkpoints/offset-checkpoint';
 import { MissingRecords } from '../checkpoints/missing-records';
-import type { LogConfig } from '../log-config';
-import { newPartitionLog } from '../new-partition-log';
-import { openPartitionLog } from '../open-partition-log';
+import type { LogConfig } from '../base/log-config';
+import { newPartitionLog } from '../log/new-partition-log';
+import { openPartitionLog } from '../log/open-partition-log';
 import { retiredName, type RetiredDirectories } from './retired-directories';
 import { StrayDirectories, type StrayDirectory } from './stray-directories';
-import type { PartitionLog } from '../partition-log';
-import type { PartitionLogOptions } from '../log-options';
+import type { PartitionLog } from '../log/partition-log';
+import type { PartitionLogOptions } from '../base/log-options';
 
 /** Maximum number of logs that `flushAll` and `close` fsync concurrently. */
 const FLUSHES_MAX = 16;

@@ -12,13 +12,13 @@ import {
 import { CLEAN_SHUTDOWN_FILE, takeCleanShutdown } from '../checkpoints/clean-shutdown-file';
 import { DirectoryCheckpoints, type CheckpointKind } from '../checkpoints/directory-checkpoints';
 import { MissingRecords } from '../checkpoints/missing-records';
-import { DiskReads } from '../disk-reads/disk-reads';
+import { DiskReads } from '../base/disk-reads';
 import { LogDirectory, type LogDirectoryOptions } from './log-directory';
-import { openPartitionLog } from '../open-partition-log';
+import { openPartitionLog } from '../log/open-partition-log';
 import { parentDirectory } from '../checkpoints/small-file';
 import { RetiredDirectories } from './retired-directories';
-import type { PartitionLog } from '../partition-log';
-import type { PartitionLogOptions } from '../log-options';
+import type { PartitionLog } from '../log/partition-log';
+import type { PartitionLogOptions } from '../base/log-options';
 
 const LOCK_FILE = '.lock';
 const WRITE_BUFFER_BYTES = 32 * 1024 * 1024;

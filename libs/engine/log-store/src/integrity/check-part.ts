@@ -1,7 +1,7 @@
 import { maxOffset, minOffset, type Offset } from '@milena/model';
 import { deleteHorizonOf, type BatchHeader } from '@milena/record-batch';
 import { FILE_DELETED } from '../segments/placeholder';
-import type { CorruptRange } from './corrupt-range';
+import type { CorruptRange } from '../segments/corrupt-range';
 import { startBefore } from './read-copy';
 import type { SegmentReader } from './segment-reader';
 import { walkSegment } from './walk-segment';

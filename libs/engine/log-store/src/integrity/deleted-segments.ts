@@ -1,9 +1,9 @@
 import { DiskError } from '@milena/platform';
-import type { LogState } from '../log-state';
+import type { LogState } from '../state/log-state';
 import { LogSegment } from '../segments/log-segment';
 import { createPlaceholder } from '../segments/placeholder';
-import { segmentFileName, type SegmentFileKind } from '../segments/segment-files';
-import { failLogOnError } from '../truncate-log';
+import { segmentFileName, type SegmentFileKind } from '../base/segment-files';
+import { failLogOnError } from '../changes/truncate-log';
 import { rewriteSegment } from './rewrite-segment';
 import type { SegmentReader } from './segment-reader';
 

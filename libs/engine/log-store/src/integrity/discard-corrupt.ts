@@ -1,9 +1,9 @@
 import { MalformedInput } from '@milena/bytes';
 import { maxOffset, minOffset, type Offset } from '@milena/model';
-import { findAborted } from '../query-log';
-import { awaitSteps } from '../segments/read-steps';
-import type { LogState } from '../log-state';
-import { segmentFileName } from '../segments/segment-files';
+import { findAborted } from '../reads/query-log';
+import { awaitSteps } from '../base/read-steps';
+import type { LogState } from '../state/log-state';
+import { segmentFileName } from '../base/segment-files';
 import { CorruptTransactionIndex } from '../segments/transaction-index';
 import { fetchCopy, ownCopy, type CopySource } from './fetch-copy';
 import { findLostCommits, hasOpenTransaction, type LostCommits } from './lost-commits';

@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { maxOffset, type Offset } from '@milena/model';
 import { batchesOf, verifyCrc, type BatchHeader, type BatchView } from '@milena/record-batch';
-import type { LogState } from '../log-state';
+import type { LogState } from '../state/log-state';
 import { readCopy, type RangeCopy } from './read-copy';
 import { hasExpectedEpoch, SegmentReader } from './segment-reader';
 

@@ -1,7 +1,7 @@
 import { producerId } from '@milena/model';
 import { DiskError, FilePool, limitOpenFiles, silentLogger, type Disk, type DiskFile } from '@milena/platform';
 import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
-import type { PartitionLog } from '../partition-log';
+import type { PartitionLog } from '../log/partition-log';
 import { compact, later, recordsOf, TableWriter, type Row } from '../testing/keyed-log';
 import {
   at,

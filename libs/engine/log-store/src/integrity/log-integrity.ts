@@ -1,13 +1,13 @@
 import { MalformedInput } from '@milena/bytes';
 import { failure, maxOffset, success, type Offset, type Result } from '@milena/model';
 import { DiskError } from '@milena/platform';
-import { localLogStartOffset } from '../log-start';
-import type { LogState } from '../log-state';
-import { awaitSteps } from '../segments/read-steps';
-import { rollLog } from '../roll-log';
+import { localLogStartOffset } from '../state/log-start';
+import type { LogState } from '../state/log-state';
+import { awaitSteps } from '../base/read-steps';
+import { rollLog } from '../changes/roll-log';
 import type { LogSegment } from '../segments/log-segment';
 import { checkPart, deletedPart, type CheckedPart } from './check-part';
-import type { CorruptRange } from './corrupt-range';
+import type { CorruptRange } from '../segments/corrupt-range';
 import { findDeletedSegments, restoreSegmentFile } from './deleted-segments';
 import { discardCorrupt, type DiscardedRange, type DiscardRequest } from './discard-corrupt';
 import { IndexCheck } from './index-check';

@@ -1,8 +1,8 @@
 import { NO_PRODUCER_ID, type Offset, type ProducerId } from '@milena/model';
 import { BATCH_HEADER_BYTES, readTransactionMarker, tryReadBatchHeader } from '@milena/record-batch';
-import { findAborted } from '../query-log';
-import { awaitSteps } from '../segments/read-steps';
-import type { CorruptRange } from './corrupt-range';
+import { findAborted } from '../reads/query-log';
+import { awaitSteps } from '../base/read-steps';
+import type { CorruptRange } from '../segments/corrupt-range';
 import { SegmentReader, type Pause } from './segment-reader';
 import { walkSegment } from './walk-segment';
 

@@ -1,6 +1,6 @@
 import { minOffset, type Offset } from '@milena/model';
 import type { BatchBoundary } from '../segments/batch-boundary';
-import { awaitSteps } from '../segments/read-steps';
+import { awaitSteps } from '../base/read-steps';
 import type { SegmentReader } from './segment-reader';
 import { walkSegment } from './walk-segment';
 

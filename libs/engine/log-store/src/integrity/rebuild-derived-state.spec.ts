@@ -1,7 +1,7 @@
 import { producerId } from '@milena/model';
 import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
 import { encodeTransactionMarker } from '@milena/record-batch';
-import type { PartitionLog } from '../partition-log';
+import type { PartitionLog } from '../log/partition-log';
 import { compact } from '../testing/keyed-log';
 import { abortedIn, at, batch, DIR, fill, logName, NOW, open, valueOf } from '../testing/log-fixture';
 import type { CopySource } from './fetch-copy';

@@ -1,12 +1,12 @@
 import type { Offset } from '@milena/model';
 import { batchesOf, type BatchView } from '@milena/record-batch';
 import { ProducerState } from '@milena/replication';
-import { reportCorruption } from '../disk-reads/run-read';
-import type { LogState } from '../log-state';
-import { expireProducersEarly } from '../expire-producers-early';
-import { applyToProducerState, loggedBatch } from '../logged-batch';
+import { reportCorruption } from '../reads/run-read';
+import type { LogState } from '../state/log-state';
+import { expireProducersEarly } from '../producers/expire-producers-early';
+import { applyToProducerState, loggedBatch } from '../producers/logged-batch';
 import type { LogSegment } from '../segments/log-segment';
-import { awaitSteps, peekSteps, readBytes } from '../segments/read-steps';
+import { awaitSteps, peekSteps, readBytes } from '../base/read-steps';
 import type { AbortedTransaction } from '../segments/transaction-index';
 import type { RepairRequest } from './repair-segment';
 import { CHUNK_BYTES, ScanInterrupted, SegmentReader } from './segment-reader';

@@ -1,12 +1,12 @@
 import { maxOffset, minOffset, type Offset } from '@milena/model';
 import type { BatchView } from '@milena/record-batch';
-import { WRONG_EPOCH } from '../disk-reads/read-verified';
-import { localLogStartOffset } from '../log-start';
-import type { LogState } from '../log-state';
+import { WRONG_EPOCH } from '../reads/read-verified';
+import { localLogStartOffset } from '../state/log-start';
+import type { LogState } from '../state/log-state';
 import type { LogSegment } from '../segments/log-segment';
-import { awaitSteps } from '../segments/read-steps';
+import { awaitSteps } from '../base/read-steps';
 import { CorruptTransactionIndex } from '../segments/transaction-index';
-import type { CorruptRange } from './corrupt-range';
+import type { CorruptRange } from '../segments/corrupt-range';
 import { fetchCopy, hasAllRecords, ownCopy, type CopySource, type WantedCopy } from './fetch-copy';
 import { replaceBatches, type Replacement } from './rewrite-segment';
 import { SegmentReader, type Pause } from './segment-reader';

@@ -1,10 +1,10 @@
 import { NO_TIMESTAMP, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import type { BatchHeader, BatchView } from '@milena/record-batch';
-import { awaitWrites } from '../await-writes';
+import { awaitWrites } from '../state/await-writes';
 import { LogSegment, type SegmentBatch } from '../segments/log-segment';
-import { failLogOnError } from '../truncate-log';
-import type { CorruptRange } from './corrupt-range';
+import { failLogOnError } from '../changes/truncate-log';
+import type { CorruptRange } from '../segments/corrupt-range';
 import { fetchCopy, type CopySource, type WantedCopy } from './fetch-copy';
 import { CHUNK_BYTES, ScanInterrupted, type SegmentReader } from './segment-reader';
 import { walkSegment } from './walk-segment';

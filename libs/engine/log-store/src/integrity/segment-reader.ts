@@ -1,8 +1,8 @@
 import type { Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import { BATCH_HEADER_BYTES, stampBatch, tryReadBatchHeader, verifyCrc, type BatchHeader } from '@milena/record-batch';
-import { WRONG_EPOCH } from '../disk-reads/read-verified';
-import type { LogState } from '../log-state';
+import { WRONG_EPOCH } from '../reads/read-verified';
+import type { LogState } from '../state/log-state';
 import type { LogSegment } from '../segments/log-segment';
 import { FILE_DELETED } from '../segments/placeholder';
 

@@ -1,7 +1,7 @@
 import { producerId } from '@milena/model';
 import { createMemoryDisk } from '@milena/platform/testing';
 import { batchesOf, encodeTransactionMarker } from '@milena/record-batch';
-import type { PartitionLog } from '../partition-log';
+import type { PartitionLog } from '../log/partition-log';
 import {
   abortedIn,
   at,

@@ -19,9 +19,9 @@ import {
   type TransactionMarker,
 } from '@milena/record-batch';
 import { firstSequence, type ProducerBatch, type ProducerEntry } from '@milena/replication';
-import type { LogState } from '../log-state';
+import type { LogState } from '../state/log-state';
 import type { AbortedTransaction } from '../segments/transaction-index';
-import type { CorruptRange } from './corrupt-range';
+import type { CorruptRange } from '../segments/corrupt-range';
 import type { SegmentReader } from './segment-reader';
 
 const PRODUCER_ID_AT = 43;

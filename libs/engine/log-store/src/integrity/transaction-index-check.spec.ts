@@ -2,7 +2,7 @@ import { producerId } from '@milena/model';
 import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
 import { encodeTransactionMarker } from '@milena/record-batch';
 import fc from 'fast-check';
-import type { PartitionLog } from '../partition-log';
+import type { PartitionLog } from '../log/partition-log';
 import { compact } from '../testing/keyed-log';
 import { at, batch, DIR, logName, NOW, open, SMALL, valueOf } from '../testing/log-fixture';
 

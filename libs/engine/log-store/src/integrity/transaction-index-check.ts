@@ -1,6 +1,6 @@
 import type { Offset } from '@milena/model';
-import { localLogStartOffset } from '../log-start';
-import { loggedBatch } from '../logged-batch';
+import { localLogStartOffset } from '../state/log-start';
+import { loggedBatch } from '../producers/logged-batch';
 import { entriesIn, type AbortedTransaction } from '../segments/transaction-index';
 import { readIndex } from './index-check';
 import type { IntactBatch, SegmentReader } from './segment-reader';

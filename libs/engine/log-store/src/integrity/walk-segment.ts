@@ -1,5 +1,5 @@
 import type { Offset } from '@milena/model';
-import type { CorruptRange } from './corrupt-range';
+import type { CorruptRange } from '../segments/corrupt-range';
 import type { IntactBatch, SegmentReader } from './segment-reader';
 
 /** A part of a log file: an intact batch or a corrupt range. */

@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import type { DiskFile } from '@milena/platform';
 import { BATCH_HEADER_BYTES, readBatchHeader, tryReadBatchHeader, type BatchHeader } from '@milena/record-batch';
-import { readBytes, type ReadSteps } from './read-steps';
+import { readBytes, type ReadSteps } from '../base/read-steps';
 
 /** A batch header and the file position at which the batch starts. */
 export interface ScannedBatch {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { DiskError } from '@milena/platform';
 import { createMemoryDisk } from '@milena/platform/testing';
 import { IndexFile } from './index-file';
-import { awaitSteps, readAtStartup } from './read-steps';
+import { awaitSteps, readAtStartup } from '../base/read-steps';
 
 const PATH = '/data/0.index';
 const BUFFERED = 3;

@@ -1,6 +1,6 @@
 import { countWhile } from '@milena/model';
 import { DiskError, type Disk, type DiskFile } from '@milena/platform';
-import type { ReadSteps } from './read-steps';
+import type { ReadSteps } from '../base/read-steps';
 
 /** Number of index entries that a search reads at once, because each read costs a system call or a thread hop. */
 export const BLOCK_ENTRIES = 256;

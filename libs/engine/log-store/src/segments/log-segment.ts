@@ -4,14 +4,14 @@ import { invariant, LruCache, NO_TIMESTAMP, type Offset, type TimestampMs } from
 import type { Disk, DiskFile } from '@milena/platform';
 import type { BatchHeader } from '@milena/record-batch';
 import { readHeaderAt, scanHeaders, unlessCorrupt, type ScannedBatch } from './batch-scan';
-import type { CorruptRange } from '../integrity/corrupt-range';
+import type { CorruptRange } from './corrupt-range';
 import type { BatchBoundary } from './batch-boundary';
-import type { LogConfig } from '../log-config';
+import type { LogConfig } from '../base/log-config';
 import type { IndexFile, IndexPrefix } from './index-file';
 import { OffsetIndex, type IndexedBatch, type IndexLookup } from './offset-index';
 import { unmarkSegment } from '../checkpoints/segment-markers';
-import { readAtStartup, readBytes, type ReadSteps } from './read-steps';
-import { segmentFileName } from './segment-files';
+import { readAtStartup, readBytes, type ReadSteps } from '../base/read-steps';
+import { segmentFileName } from '../base/segment-files';
 import { SegmentTail } from './segment-tail';
 import { TimeIndex, type TimeIndexEntry } from './time-index';
 import { TransactionIndex, type RetainedAborted } from './transaction-index';

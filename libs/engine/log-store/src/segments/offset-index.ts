@@ -1,7 +1,7 @@
 import { addOffset, type Offset } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import { BUFFERED_ENTRIES, IndexFile, type FoundEntry, type IndexPrefix } from './index-file';
-import { readAtStartup, type ReadSteps } from './read-steps';
+import { readAtStartup, type ReadSteps } from '../base/read-steps';
 
 const ENTRY_BYTES = 8;
 

@@ -3,8 +3,8 @@
 import type { Offset } from '@milena/model';
 import type { Disk, DiskFile } from '@milena/platform';
 import { BATCH_HEADER_BYTES } from '@milena/record-batch';
-import { segmentFileName, type SegmentFileKind } from './segment-files';
-import type { PartitionLogOptions } from '../log-options';
+import { segmentFileName, type SegmentFileKind } from '../base/segment-files';
+import type { PartitionLogOptions } from '../base/log-options';
 
 /** No interrupted append leaves this many zeros and nothing else: it is less than a batch, but includes the magic. */
 const PLACEHOLDER_BYTES = BATCH_HEADER_BYTES - 1;

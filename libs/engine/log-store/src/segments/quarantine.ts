@@ -1,7 +1,7 @@
 import { DiskError, type DiskFile } from '@milena/platform';
 import { FileWindow } from './file-window';
 import type { LogSegment } from './log-segment';
-import type { PartitionLogOptions } from '../log-options';
+import type { PartitionLogOptions } from '../base/log-options';
 
 const CHUNK_BYTES = 1024 * 1024;
 

@@ -1,5 +1,5 @@
 import type { Offset } from '@milena/model';
-import type { LogConfig } from '../log-config';
+import type { LogConfig } from '../base/log-config';
 
 /** The limits of a tail are tracked in this many steps, so the tail may be one step shorter than they allow. */
 const STEPS = 8;

@@ -2,7 +2,7 @@ import { addOffset, NO_TIMESTAMP, type Offset, type TimestampMs } from '@milena/
 import type { Disk } from '@milena/platform';
 import { clampTimestamp } from '@milena/record-batch';
 import { BUFFERED_ENTRIES, IndexFile, type IndexPrefix } from './index-file';
-import { readAtStartup, type ReadSteps } from './read-steps';
+import { readAtStartup, type ReadSteps } from '../base/read-steps';
 
 const ENTRY_BYTES = 12;
 

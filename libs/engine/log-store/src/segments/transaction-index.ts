@@ -2,7 +2,7 @@ import { extendCrc32c, MalformedInput } from '@milena/bytes';
 import { countLeading, countWhile, type Offset } from '@milena/model';
 import { DiskError, type Disk } from '@milena/platform';
 import { BLOCK_ENTRIES, IndexFile } from './index-file';
-import { readAtStartup, type ReadSteps } from './read-steps';
+import { readAtStartup, type ReadSteps } from '../base/read-steps';
 
 const ENTRY_BYTES = 34;
 const VERSION = 0;

@@ -1,6 +1,6 @@
 import type { Offset } from '@milena/model';
 import type { CachedFile, Clock, DiskFile } from '@milena/platform';
-import type { LogConfig } from '../log-config';
+import type { LogConfig } from '../base/log-config';
 
 /** A range grows for this fraction of the time for which it is trusted, so its newest part may be trusted that much less. */
 const STEPS = 8;

@@ -2,9 +2,9 @@ import { openDiskQueue } from '@milena/disk-queue';
 import { sameThreadWriter } from '@milena/platform';
 import { createVirtualTime } from '@milena/platform/testing';
 import { parentDirectory } from '../checkpoints/small-file';
-import { openPartitionLog } from '../open-partition-log';
-import type { PartitionLog } from '../partition-log';
-import type { PartitionLogOptions } from '../log-options';
+import { openPartitionLog } from '../log/open-partition-log';
+import type { PartitionLog } from '../log/partition-log';
+import type { PartitionLogOptions } from '../base/log-options';
 
 /** Opens a log as its owner does: recovery runs on a new queue, which then starts. The same thread executes its changes. */
 export function openQueuedLog(

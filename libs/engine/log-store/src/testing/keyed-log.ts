@@ -3,7 +3,7 @@ import { memoryCompressor } from '@milena/platform/testing';
 import { BATCH_HEADER_BYTES, batchesOf, decodeRecords, replaceRecords, type LogRecord } from '@milena/record-batch';
 import type { Compaction, CompactionRequest } from '../compaction/compaction-request';
 import { batch, NOW, readNow, valueOf } from './log-fixture';
-import type { PartitionLog } from '../partition-log';
+import type { PartitionLog } from '../log/partition-log';
 
 /** A keyed record: the key and its new value, or null for a tombstone. */
 export type Row = readonly [key: string, value: string | null];

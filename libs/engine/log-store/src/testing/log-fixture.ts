@@ -19,18 +19,18 @@ import {
 import { decodeRecords, encodeBatch, batchesOf, type NewBatch } from '@milena/record-batch';
 import type { LogDirectory, LogDirectoryOptions } from '../directory/log-directory';
 import { openLogDirectory } from '../directory/open-log-directory';
-import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log-config';
-import { openPartitionLog } from '../open-partition-log';
-import type { FetchedRecords, LogRead } from '../partition-log-types';
-import { segmentFileName } from '../segments/segment-files';
-import { fetchAsync } from '../disk-reads/read-batches';
-import { findByTimestamp, findMaxTimestamp } from '../disk-reads/search-by-time';
-import { findAborted } from '../query-log';
-import { readAtStartup } from '../segments/read-steps';
-import { fetchResult, fetchTail } from '../fetch-records';
-import type { PartitionLog } from '../partition-log';
+import { DEFAULT_LOG_CONFIG, type LogConfig } from '../base/log-config';
+import { openPartitionLog } from '../log/open-partition-log';
+import type { FetchedRecords, LogRead } from '../state/partition-log-types';
+import { segmentFileName } from '../base/segment-files';
+import { fetchAsync } from '../reads/read-batches';
+import { findByTimestamp, findMaxTimestamp } from '../reads/search-by-time';
+import { findAborted } from '../reads/query-log';
+import { readAtStartup } from '../base/read-steps';
+import { fetchResult, fetchTail } from '../reads/fetch-records';
+import type { PartitionLog } from '../log/partition-log';
 import { openQueuedLog } from './index';
-import type { PartitionLogOptions } from '../log-options';
+import type { PartitionLogOptions } from '../base/log-options';
 
 /** Partition directory of the log under test. */
 export const DIR = '/data/orders-0';

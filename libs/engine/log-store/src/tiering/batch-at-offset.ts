@@ -1,10 +1,10 @@
 import { MalformedInput } from '@milena/bytes';
 import type { Offset } from '@milena/model';
 import { DiskError, type Clock } from '@milena/platform';
-import type { LogState } from '../log-state';
+import type { LogState } from '../state/log-state';
 import type { ScannedBatch } from '../segments/batch-scan';
 import type { LogSegment } from '../segments/log-segment';
-import { peek, runSteps, type FileRead, type ReadSteps } from '../segments/read-steps';
+import { peek, runSteps, type FileRead, type ReadSteps } from '../base/read-steps';
 
 /** How long a search of the disk that has found no batch counts. Its segment may have grown since, or be readable again. */
 const RETRY_MS = 1_000;

@@ -1,13 +1,13 @@
 import { MalformedInput } from '@milena/bytes';
 import { invariant, type Offset, type TimestampMs } from '@milena/model';
 import { DiskError } from '@milena/platform';
-import { CorruptBatch } from '../disk-reads/read-verified';
+import { CorruptBatch } from '../reads/read-verified';
 import { ScanInterrupted } from '../integrity/segment-reader';
-import type { LogState } from '../log-state';
-import { countDeletableSegments, type RetentionInput } from '../retention';
-import { rollLog } from '../roll-log';
-import { dropFirstSegments } from '../segments/delete-segments';
-import { awaitSteps } from '../segments/read-steps';
+import type { LogState } from '../state/log-state';
+import { countDeletableSegments, type RetentionInput } from '../changes/retention';
+import { rollLog } from '../changes/roll-log';
+import { dropFirstSegments } from '../changes/delete-segments';
+import { awaitSteps } from '../base/read-steps';
 import { producersAt } from './producers-at';
 
 /** What local retention may delete. */

@@ -4,10 +4,10 @@ import { createMemoryDisk, createVirtualTime, type MemoryDisk } from '@milena/pl
 import { batchesOf, encodeTransactionMarker, type TransactionOutcome } from '@milena/record-batch';
 import { decodeProducerSnapshot } from '../checkpoints/producer-snapshot';
 import { ScanInterrupted } from '../integrity/segment-reader';
-import { LEADER_EPOCH_FILE } from '../log-flusher';
-import { newPartitionLog } from '../new-partition-log';
-import type { PartitionLog } from '../partition-log';
-import { segmentFileName } from '../segments/segment-files';
+import { LEADER_EPOCH_FILE } from '../state/log-flusher';
+import { newPartitionLog } from '../log/new-partition-log';
+import type { PartitionLog } from '../log/partition-log';
+import { segmentFileName } from '../base/segment-files';
 import { openQueuedLog } from '../testing';
 import { compact, TableWriter } from '../testing/keyed-log';
 import {

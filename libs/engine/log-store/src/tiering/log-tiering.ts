@@ -9,12 +9,12 @@ import {
   type Result,
 } from '@milena/model';
 import type { EpochEntry } from '@milena/replication';
-import { readStable } from '../disk-reads/run-read';
-import { localLogStartOffset, setLogStartOffset } from '../log-start';
-import type { LogState } from '../log-state';
-import { moveLogStart } from '../segments/delete-segments';
+import { readStable } from '../reads/run-read';
+import { localLogStartOffset, setLogStartOffset } from '../state/log-start';
+import type { LogState } from '../state/log-state';
+import { moveLogStart } from '../changes/delete-segments';
 import type { LogSegment } from '../segments/log-segment';
-import { runSteps, type ReadSteps } from '../segments/read-steps';
+import { runSteps, type ReadSteps } from '../base/read-steps';
 import { BatchAtOffset } from './batch-at-offset';
 import { deleteUploadedSegments, type LocalRetention } from './delete-uploaded-segments';
 import { withoutPurgedTransactions } from './producers-at';

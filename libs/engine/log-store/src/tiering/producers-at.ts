@@ -1,12 +1,12 @@
 import { NO_OFFSET, type Offset } from '@milena/model';
 import { ProducerState, type ProducerEntry } from '@milena/replication';
-import { CorruptBatch } from '../disk-reads/read-verified';
-import { expireProducersEarly } from '../expire-producers-early';
+import { CorruptBatch } from '../reads/read-verified';
+import { expireProducersEarly } from '../producers/expire-producers-early';
 import { ScanInterrupted, SegmentReader, type Pause } from '../integrity/segment-reader';
 import { walkSegment } from '../integrity/walk-segment';
-import type { LogState } from '../log-state';
-import { applyToProducerState, loggedBatch } from '../logged-batch';
-import { awaitSteps } from '../segments/read-steps';
+import type { LogState } from '../state/log-state';
+import { applyToProducerState, loggedBatch } from '../producers/logged-batch';
+import { awaitSteps } from '../base/read-steps';
 
 /**
  * Returns the producer state at `at`, the base offset of a segment other than the first. If that snapshot is missing or

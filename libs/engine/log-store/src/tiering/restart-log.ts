@@ -4,11 +4,11 @@ import type { EpochEntry, ProducerEntry } from '@milena/replication';
 import { LogStartMarker } from '../checkpoints/log-start-marker';
 import { markedSegments, unmarkSegment } from '../checkpoints/segment-markers';
 import { quarantine } from '../segments/quarantine';
-import { parseSegmentFileName } from '../segments/segment-files';
-import { LEADER_EPOCH_FILE } from '../log-flusher';
-import type { LogState } from '../log-state';
-import { createPartitionDirectory } from '../roll-log';
-import { failLogOnError, truncateFullyAndStartAt } from '../truncate-log';
+import { parseSegmentFileName } from '../base/segment-files';
+import { LEADER_EPOCH_FILE } from '../state/log-flusher';
+import type { LogState } from '../state/log-state';
+import { createPartitionDirectory } from '../changes/roll-log';
+import { failLogOnError, truncateFullyAndStartAt } from '../changes/truncate-log';
 
 /** The empty file that is in a partition directory from the first step of a restart until all of it is durable. */
 const RESTARTING_FILE = 'restarting';
