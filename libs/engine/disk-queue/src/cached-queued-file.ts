@@ -1,17 +1,9 @@
 import type { CachedFile, FileSlot, PageCache } from '@milena/platform';
 import type { ChangeQueue } from './change-queue';
-import type { TreeNode } from './file-tree';
+import { type CacheUse, type TreeNode } from './file-tree';
 
 /** How far a read may make the kernel read ahead: twice a `read_ahead_kb` of 4096. The default is 128. */
 const READ_AHEAD_BYTES = 8 * 1024 * 1024;
-
-/** What the handles of one file share about its use of the page cache. */
-export interface CacheUse {
-  misses: number;
-  watchedUpTo: number;
-  /** Sockets may still refer to the cached pages before this position. */
-  sentUpTo: number;
-}
 
 /** The `CachedFile` of a `QueuedFile`. */
 export class CachedQueuedFile implements CachedFile {

@@ -1,7 +1,14 @@
 import { DiskError, type Disk, type DiskWriter } from '@milena/platform';
-import type { CacheUse } from './cached-queued-file';
 import { UnwrittenRanges } from './unwritten-ranges';
 import { FileCache } from './write-buffer';
+
+/** What the handles of one file share about its use of the page cache. */
+export interface CacheUse {
+  misses: number;
+  watchedUpTo: number;
+  /** Sockets may still refer to the cached pages before this position. */
+  sentUpTo: number;
+}
 
 /** The levels of directories whose entries are loaded: the root, and the partition directories in it. */
 const LOADED_LEVELS = 2;

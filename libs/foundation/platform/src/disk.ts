@@ -1,4 +1,4 @@
-import type { CachedFile } from './page-cache';
+import type { CachedFile } from './cached-file';
 
 /**
  * The file system interface used by logs. Synchronous methods work on the page cache, or on a queue in front of it (see

@@ -9,7 +9,8 @@ export type { Random } from './random';
 export type { CompressionCodec, Compressor, DecompressionFailure, InlineDecompression } from './compressor';
 export { DiskError, type Disk, type DiskFile, type DiskLock, type DiskSpace, type OpenOptions } from './disk';
 export { FilePool } from './file-pool';
-export type { CachedFile, PageCache } from './page-cache';
+export type { CachedFile } from './cached-file';
+export type { PageCache } from './page-cache';
 export { limitOpenFiles } from './limit-open-files';
 export {
   applyChange,

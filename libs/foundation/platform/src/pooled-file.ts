@@ -1,6 +1,6 @@
 import { DiskError, type DiskFile } from './disk';
 import type { FilePool, PoolMember } from './file-pool';
-import type { CachedFile } from './page-cache';
+import type { CachedFile } from './cached-file';
 
 /**
  * A file that stays usable while its descriptor is evicted and reopened. The pool closes the descriptor when other

@@ -15,8 +15,8 @@ export interface FileRead {
  */
 export type ReadSteps<T> = Generator<FileRead, T, number>;
 
-/** Answers one read, at once or later. */
-type Answer = (read: FileRead) => number | Promise<number>;
+/** Serves one read, at once or later. */
+type Source = (read: FileRead) => number | Promise<number>;
 
 /** Reads into a new buffer. The result is shorter than `length` only at the end of the file. */
 export function* readBytes(file: DiskFile, position: number, length: number): ReadSteps<Buffer> {
@@ -30,12 +30,12 @@ export function peek({ file, target, position, skipsCopy }: FileRead): number | 
   return skipsCopy === true ? undefined : file.peek(target, position);
 }
 
-const fromMemoryOrThread: Answer = (read) => peek(read) ?? read.file.read(read.target, read.position);
+const fromMemoryOrThread: Source = (read) => peek(read) ?? read.file.read(read.target, read.position);
 
 /** The driver: runs steps without blocking. Returns a promise only if a read has to wait. */
-export function runSteps<T>(steps: ReadSteps<T>, answer = fromMemoryOrThread): T | Promise<T> {
-  const next = advance(steps, steps.next(), answer);
-  return next instanceof Promise ? resume(steps, next, answer) : next.value;
+export function runSteps<T>(steps: ReadSteps<T>, source = fromMemoryOrThread): T | Promise<T> {
+  const next = advance(steps, steps.next(), source);
+  return next instanceof Promise ? resume(steps, next, source) : next.value;
 }
 
 /** Like `runSteps`, for a caller that waits anyway. */
@@ -44,12 +44,12 @@ export async function awaitSteps<T>(steps: ReadSteps<T>): Promise<T> {
 }
 
 /** Runs steps whose bytes are all in memory. At the first that are not, abandons them and returns undefined. */
-export function peekSteps<T>(steps: ReadSteps<T>, answer = peek): T | undefined {
+export function peekSteps<T>(steps: ReadSteps<T>, source = peek): T | undefined {
   let next = steps.next();
   while (next.done !== true) {
     let count: number | undefined;
     try {
-      count = answer(next.value);
+      count = source(next.value);
     } catch (error) {
       next = steps.throw(error);
       continue;
@@ -95,13 +95,13 @@ function abandon(steps: ReadSteps<unknown>): undefined {
 function advance<T>(
   steps: ReadSteps<T>,
   from: IteratorResult<FileRead, T>,
-  answer: Answer,
+  source: Source,
 ): IteratorReturnResult<T> | Promise<number> {
   let next = from;
   while (next.done !== true) {
     let count: number | Promise<number>;
     try {
-      count = answer(next.value);
+      count = source(next.value);
     } catch (error) {
       next = steps.throw(error);
       continue;
@@ -112,10 +112,10 @@ function advance<T>(
   return next;
 }
 
-async function resume<T>(steps: ReadSteps<T>, first: Promise<number>, answer: Answer): Promise<T> {
+async function resume<T>(steps: ReadSteps<T>, first: Promise<number>, source: Source): Promise<T> {
   for (let waiting = first; ;) {
     const outcome = await waiting.catch((error: unknown) => ({ error }));
-    const next = advance(steps, typeof outcome === 'number' ? steps.next(outcome) : steps.throw(outcome.error), answer);
+    const next = advance(steps, typeof outcome === 'number' ? steps.next(outcome) : steps.throw(outcome.error), source);
     if (!(next instanceof Promise)) return next.value;
     waiting = next;
   }

@@ -77,7 +77,7 @@ export class PreparedChange<Target extends number, Plan> {
   }
 }
 
-/** Answers the reads of a long plan. After a leader change, all partitions of a log directory may share its threads. */
+/** Serves the reads of a long plan. After a leader change, all partitions of a log directory may share its threads. */
 function inSlices({ reads, options: { clock, timers } }: LogState): (read: FileRead) => number | Promise<number> {
   let sliceEndMs = clock.monotonicMs() + SLICE_MS;
   async function later(read: FileRead, pause: Promise<void> | undefined): Promise<number> {

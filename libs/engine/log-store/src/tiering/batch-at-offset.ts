@@ -18,7 +18,7 @@ interface Search {
   endedMs: number;
 }
 
-/** Remembers the batch at the end of the remote log, which its callers ask for again and again, and cannot wait for. */
+/** Remembers the batch at the end of the remote log, which its callers need again and again, and cannot wait for. */
 export class BatchAtOffset {
   #search: Search | undefined;
   #running: Promise<void> | undefined;

@@ -91,7 +91,7 @@ export class LogTiering {
 
   /**
    * Whether the log continues the remote log: it reaches the remote end, and has not diverged below it. False while that is
-   * unknown, so whoever acts on a disagreement first calls `prepareComparison`.
+   * unknown, so a caller that acts on a disagreement first calls `prepareComparison`.
    */
   agreesWith(remote: RemoteLogState): boolean {
     return this.#compare(remote) === true;
