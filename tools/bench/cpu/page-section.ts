@@ -56,7 +56,7 @@ function ceilings(results: Results) {
 
 const text = (results: Results) => `### One broker
 
-Topics have six partitions and a request has one batch, or 50 with 1,000 partitions. A consumer that catches up reads from the page cache. Kafka sends those records with \`sendfile\`, which Node.js lacks; Milena copies them and [verifies their CRCs](../operate/slow-disks.md).
+Topics have six partitions and a request has one batch, or 50 with 1,000 partitions. A consumer that catches up reads from the page cache. Kafka sends those records with \`sendfile\`. Milena's figures are without [zero copy](../operate/slow-disks.md#zero-copy): it copies the records and verifies their CRCs.
 
 ${againstKafka(ofSetup('one node'), results)}
 
