@@ -61,10 +61,3 @@ async function playSeed(
   const { choices, ...report } = await runSeed(profile, seed, options);
   return { ...report, ...(withChoices && { choices }) };
 }
-
-/** Names the functions on the stack above `pread`. Formatting `Error.stack` with source maps would be too slow. */
-function callersOfPread() {
-  const names = getCallSites(CALL_SITE.framesMax, { sourceMap: false }).map(({ functionName }) => functionName);
-  const callers = names.slice(names.lastIndexOf('pread') + 1).filter((name) => name !== '' && name !== 'next');
-  return callers.slice(0, CALL_SITE.callersMax).join(' < ');
-}
