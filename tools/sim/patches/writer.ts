@@ -68,7 +68,11 @@ export const WRITER_BUGS: PatchedBug[] = [
     bug: 'writer: a chunk of the buffer is reused before it is written',
     profile: 'cluster',
     writes: 'queued',
-    patches: [{ file: 'write-buffer.ts', find: '(chunks[0]?.lastSequence ?? 0) <= written', replace: 'true' }],
+    patches: [
+      // The checkers must find it without the assertion.
+      { file: 'write-buffer.ts', find: '(reused?.unwrittenBytes ?? 0) === 0', replace: 'true' },
+      { file: 'write-buffer.ts', find: '(chunks[0]?.lastSequence ?? 0) <= written', replace: 'true' },
+    ],
   },
   {
     bug: 'writer: a write without space counts as written',

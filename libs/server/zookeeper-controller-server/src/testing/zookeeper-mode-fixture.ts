@@ -132,14 +132,8 @@ export class ZookeeperModeFixture {
     const outputs = { logger, tracer: this.tracer.of(`broker ${id}`), meter: noMeter };
     const storage = { disk, diskWriter: sameThreadWriter, stateStores: createMemoryStateStores() };
     const platform: Platform = { ...time, ...outputs, ...storage, random, compressor: memoryCompressor };
-    const opening = openLogDirectory({
-      pageCache: undefined,
-      ...platform,
-      path: '/data',
-      config: DEFAULT_LOG_CONFIG,
-      verify: undefined,
-    });
-    const opened = await this.time.resolve(opening);
+    const logs = { path: '/data', config: DEFAULT_LOG_CONFIG, verify: undefined, pageCache: undefined };
+    const opened = await this.time.resolve(openLogDirectory({ ...platform, ...logs }));
     if (!opened.ok) throw new Error(opened.error.message);
     const serviceHost = process.server(PEER_PORT);
     const zookeeper = new ShimConnector([this.shim]);
