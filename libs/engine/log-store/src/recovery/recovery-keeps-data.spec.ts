@@ -26,7 +26,7 @@ import {
 import type { PartitionLog } from '../log/partition-log';
 import type { PartitionLogOptions } from '../base/log-options';
 
-const TESTDATA = join(__dirname, '..', 'testdata');
+const TESTDATA = join(__dirname, '..', '..', 'testdata');
 const BATCH_BYTES = batch(2).length;
 const ORDERS = { topic: 'orders', partition: 0 };
 const quarantined = (disk: MemoryDisk) => disk.list(DIR).filter((name) => name.endsWith('.quarantined'));
