@@ -83,6 +83,15 @@ describe('a fetch of cached records before the tail', () => {
     );
   });
 
+  it('leaves an upload the leader epoch of the last batch that it has reached', async () => {
+    const { log, fetch, pass } = await fixture();
+    log.roll();
+    await pass(10);
+    expect(fetch(BATCHES - 8)).toMatchObject({ kind: 'ready', nextOffset: log.logEndOffset });
+    const source = valueOf(await log.tiering.uploadSource(at(0), log.logEndOffset));
+    expect(source).toMatchObject({ endOffset: log.logEndOffset, lastEpoch: 0 });
+  });
+
   it('offers the same bytes as a file range', async () => {
     const { cache, lazyFrom } = await fixture();
     const records = await lazyFrom(10);
