@@ -7,7 +7,7 @@ import { JsonSchemaGenerator } from './json-schema-generator';
 
 declare const FUZZ_RUNS: number;
 
-const PAIRS = Math.ceil(FUZZ_RUNS / 30);
+const PAIRS = Math.max(60, Math.ceil(FUZZ_RUNS / 30));
 const VALUES_PER_PAIR = 150;
 const OPTIONS = { framing: 'confluent', messageName: undefined } as const;
 
@@ -66,6 +66,6 @@ it.each([7, 2020] as const)(
     // Of the 2 * PAIRS verdicts, many are of each kind, and the compatible ones were tried with data.
     expect(seen.compatible).toBeGreaterThan(0.8 * PAIRS);
     expect(seen.refuted).toBeGreaterThan(0.5 * PAIRS);
-    expect(seen.valid).toBeGreaterThan(12 * seen.compatible);
+    expect(seen.valid).toBeGreaterThan(15 * seen.compatible);
   },
 );

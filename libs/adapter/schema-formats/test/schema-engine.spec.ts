@@ -182,7 +182,8 @@ describe('the payloads of one call', () => {
       { ...SHARED_ENGINE_LIMITS, decodeTurnCpuMs: Infinity },
       ...Array<string>(2_000).fill('large'),
     );
-    expect(results.filter((each) => !POSTPONED.test(each)).join('').length).toBeLessThanOrEqual(2 * MIB);
+    const beforeLast = results.filter((each) => !POSTPONED.test(each)).slice(0, -1);
+    expect(beforeLast.join('').length).toBeLessThan(MIB);
     expect(results.at(-1)).toMatch(POSTPONED);
   });
 });

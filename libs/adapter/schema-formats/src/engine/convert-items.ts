@@ -42,7 +42,8 @@ export async function convertItems(
   const isTurnOver = (): boolean => outputBytes >= outputBytesMax || cpuMs >= turnCpuMs;
   do {
     const next = nextItems(items, results);
-    const outcome = await send({ method: 'convert', schema, items: next.map(([, item]) => item), options });
+    const bytesMax = Math.min(payloadBytesMax, outputBytesMax - outputBytes);
+    const outcome = await send({ method: 'convert', schema, items: next.map(([, item]) => item), options, bytesMax });
     if (outcome.kind === 'stopped') {
       const culprit = next[outcome.step];
       const { code, message } = outcome.error;

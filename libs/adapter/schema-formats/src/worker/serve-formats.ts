@@ -53,7 +53,7 @@ function guarded<T>(code: ErrorName, bytesMax: number, run: () => Result<T>): Re
 function convert(
   format: SchemaFormat<unknown>,
   parsed: unknown,
-  { items, options }: Extract<WorkerRequest, { method: 'convert' }>,
+  { items, options, bytesMax }: Extract<WorkerRequest, { method: 'convert' }>,
 ): Converted[] {
   const { progress, payloadBytesMax } = workerData as WorkerData;
   const endMs = performance.now() + SLICE_MS;
@@ -69,7 +69,7 @@ function convert(
     });
     results.push(result);
     bytes += sizeOf(result);
-    if (bytes > payloadBytesMax || performance.now() > endMs) break;
+    if (bytes >= bytesMax || performance.now() > endMs) break;
   }
   return results;
 }

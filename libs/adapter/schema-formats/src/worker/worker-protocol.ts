@@ -13,6 +13,8 @@ export type WorkerRequest =
       readonly schema: ResolvedSchema;
       readonly items: readonly Item[];
       readonly options: PayloadOptions;
+      /** The response ends with the item at which its results reach this size. */
+      readonly bytesMax: number;
     };
 
 /** The outcome of converting one item. */
