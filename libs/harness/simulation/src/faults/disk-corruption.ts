@@ -74,7 +74,12 @@ export class DiskCorruption {
 
   /** Reads a file as the process sees it, including corruption. */
   read(file: DiskFile, target: Buffer, position: number): number {
-    return this.#latent.read(file, target, position);
+    return this.#latent.show(file, { target, position, count: file.pread(target, position) });
+  }
+
+  /** Like `read`, for a read in a thread. */
+  async readInThread(file: DiskFile, target: Buffer, position: number): Promise<number> {
+    return this.#latent.show(file, { target, position, count: await file.read(target, position) });
   }
 
   /** Called before the process deletes or renames a file. */

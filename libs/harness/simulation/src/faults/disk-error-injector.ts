@@ -60,7 +60,7 @@ export class DiskErrorInjector {
         }),
       read: async (target, position) => {
         this.#failRead(file.path);
-        return file.read(target, position);
+        return this.decay.readInThread(file, target, position);
       },
       peek: (target, position) => {
         this.#failRead(file.path);

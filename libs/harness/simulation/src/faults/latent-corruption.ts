@@ -34,9 +34,8 @@ export class LatentCorruption {
     return places;
   }
 
-  /** Reads a file as the process sees it, including corruption. */
-  read(file: DiskFile, target: Buffer, position: number): number {
-    const count = file.pread(target, position);
+  /** Puts the corruption into the `count` bytes that a read has returned from `position` on. Returns `count`. */
+  show(file: DiskFile, { target, position, count }: { target: Buffer; position: number; count: number }): number {
     for (const { path, start, bytes } of this.#places) {
       if (path !== file.path) continue;
       const from = Math.max(start, position);

@@ -7,7 +7,7 @@ import { checkReplicasMatch } from '../checkers/partition-replicas';
 import { createQuorumCheckers, type QuorumCheckers } from '../checkers/quorum-checkers';
 import { StoredObjects } from '../checkers/tiering/stored-objects';
 import { TieringCheckers } from '../checkers/tiering/tiering-checkers';
-import { findBacklog, findLostMarker, type TieredCluster } from '../checkers/tiering/tiering-progress';
+import { findBacklog, findLostEpochs, findLostMarker, type TieredCluster } from '../checkers/tiering/tiering-progress';
 import { drawDurabilityGuarantee, type DurabilityGuarantee } from '../durability-guarantee';
 import { ClusterFaults } from '../faults/cluster-faults';
 import { LeaderLosses } from '../faults/leader-losses';
@@ -131,6 +131,7 @@ class TieredStorageCluster {
     await until('T7: not every partition could be read to its end', traffic.conclude());
     await until('time has stopped', lastLateWrite);
     await this.#untilNone(run, findBacklog);
+    await this.#untilNone(run, findLostEpochs);
     this.#checkState();
   }
 

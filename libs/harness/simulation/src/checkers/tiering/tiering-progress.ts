@@ -1,5 +1,5 @@
 import type { MetadataImage } from '@milena/metadata';
-import { NO_NODE, topicPartitionName } from '@milena/model';
+import { NO_EPOCH, NO_NODE, topicPartitionName } from '@milena/model';
 import { batchesOf, type BatchView } from '@milena/record-batch';
 import { configured } from '../../configured';
 import type { BrokerNode } from '../../nodes/broker-node';
@@ -30,6 +30,19 @@ export function findLostMarker({ checkers, image }: TieredCluster): string | und
     );
     const open = [...outcomesOf(chain)].find(([batch, outcome]) => outcome === undefined && batch.remoteOutcome);
     if (open !== undefined) return `TS7: ${history.name} lacks the marker for offset ${open[0].header.baseOffset}`;
+  }
+  return undefined;
+}
+
+/** Describes a replica that has not downloaded its first leader epochs (P6); undefined if there is none. */
+export function findLostEpochs({ checkers, brokers }: TieredCluster): string | undefined {
+  for (const tiered of checkers.partitions) {
+    for (const broker of brokers) {
+      const log = broker.replica(tiered);
+      if (log?.topicId !== tiered.topicId || log.logStartOffset === log.logEndOffset) continue;
+      if (log.epochAt(log.logStartOffset) === NO_EPOCH)
+        return `P6: ${broker.host} has no leader epoch for the log start offset of ${topicPartitionName(tiered)}`;
+    }
   }
   return undefined;
 }
