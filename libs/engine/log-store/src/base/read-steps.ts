@@ -45,19 +45,8 @@ export async function awaitSteps<T>(steps: ReadSteps<T>): Promise<T> {
 
 /** Runs steps whose bytes are all in memory. At the first that are not, abandons them and returns undefined. */
 export function peekSteps<T>(steps: ReadSteps<T>, source = peek): T | undefined {
-  let next = steps.next();
-  while (next.done !== true) {
-    let count: number | undefined;
-    try {
-      count = source(next.value);
-    } catch (error) {
-      next = steps.throw(error);
-      continue;
-    }
-    if (count === undefined) return abandon(steps);
-    next = steps.next(count);
-  }
-  return next.value;
+  const next = advance(steps, steps.next(), source);
+  return next === undefined ? abandon(steps) : next.value;
 }
 
 /** Runs steps on the event loop, which waits for the disk. A node may do so only until it has started its queue. */
@@ -91,15 +80,15 @@ function abandon(steps: ReadSteps<unknown>): undefined {
   steps.return(undefined);
 }
 
-/** Continues from `from` to the end of the steps, or to the first read that has to wait. */
-function advance<T>(
+/** Continues from `from` to the end of the steps, or to the first read for which `source` returns no byte count. */
+function advance<T, Miss extends Promise<number> | undefined>(
   steps: ReadSteps<T>,
   from: IteratorResult<FileRead, T>,
-  source: Source,
-): IteratorReturnResult<T> | Promise<number> {
+  source: (read: FileRead) => number | Miss,
+): IteratorReturnResult<T> | Miss {
   let next = from;
   while (next.done !== true) {
-    let count: number | Promise<number>;
+    let count: number | Miss;
     try {
       count = source(next.value);
     } catch (error) {
