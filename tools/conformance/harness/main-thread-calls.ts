@@ -18,16 +18,18 @@ export async function traceMainThread(pid: number, paths: readonly string[]) {
   const prefixes = [...names].flatMap((name) => [`${name}/`, `${name}"`, `${name}>`]);
   const strace = spawn('strace', ['-p', `${pid}`, '-y', '-s', '0'], { stdio: ['ignore', 'ignore', 'pipe'] });
   const closed = once(strace, 'close');
-  const seen = { isAttached: false, hasSocket: false };
+  const seen = { isAttached: false, hasSocket: false, sendfileBytes: 0 };
   const calls: string[] = [];
   createInterface({ input: strace.stderr }).on('line', (line) => {
     seen.isAttached ||= line.includes('attached');
     seen.hasSocket ||= line.includes('<socket:');
+    seen.sendfileBytes += Number(/^sendfile\(.* = (\d+)$/.exec(line)?.[1] ?? 0);
     if (prefixes.some((prefix) => line.includes(prefix)) && !WITHOUT_WAIT.test(line)) calls.push(line);
   });
   await until('strace to attach', 10_000, () => seen.isAttached);
   return {
     kill: () => void strace.kill(),
+    sendfileBytes: () => seen.sendfileBytes,
     async stop() {
       strace.kill();
       await closed;

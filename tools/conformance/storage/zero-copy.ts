@@ -5,13 +5,14 @@ import { batchesIn, flip, HEADER_BYTES } from '../harness/bit-rot/segment-bytes.
 import type { CaseContext, Note } from '../harness/case-context.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
-import { createTopic, type Cluster } from '../harness/cluster.ts';
+import { createTopic, milenaJson, type Cluster } from '../harness/cluster.ts';
+import { traceMainThread } from '../harness/main-thread-calls.ts';
 import { python } from '../harness/prerequisites.ts';
 import { expect, until } from '../harness/process.ts';
 
 export const title =
-  'consumers get cached records by sendfile, never a flipped bit of an evicted segment, and all records without cachestat';
-export const needs = ['kcat', 'python', 'cachestat'];
+  'consumers and followers get cached records by sendfile, never a flipped bit of an evicted segment, and all records without cachestat';
+export const needs = ['kcat', 'python', 'cachestat', 'strace'];
 export const tier = 'affected';
 export const timeoutMs = 150_000;
 
@@ -30,8 +31,13 @@ async function sentBytes(cluster: Cluster) {
   };
 }
 
-async function fill({ bootstrap }: Cluster, topic: string) {
+const assign = ({ bootstrap }: Cluster, topic: string, replicas: string) =>
+  milenaJson('topic', 'reassign', topic, `0=${replicas}`, '--wait', '--bootstrap-server', bootstrap);
+
+async function fill(cluster: Cluster, topic: string) {
+  const { bootstrap } = cluster;
   await createTopic(bootstrap, topic, { partitions: 1, replicas: 1 });
+  await assign(cluster, topic, '1');
   await produceLines(bootstrap, topic, `${values.join('\n')}\n`, { batchRecords: 16, timeoutMs: boundMs });
 }
 
@@ -43,6 +49,22 @@ async function consume(cluster: Cluster, topic: string) {
   const after = await sentBytes(cluster);
   expect(after.all - before.all >= topicBytes, `the listener counted only ${after.all - before.all} bytes`);
   return (after.zeroCopy - before.zeroCopy) / topicBytes;
+}
+
+/** Adds a follower, and returns the fraction of its bytes that came by sendfile. */
+async function catchUp(cluster: Cluster, topic: string) {
+  const trace = await traceMainThread(cluster.pid('broker', 1), []);
+  try {
+    await assign(cluster, topic, '1,2');
+    await trace.stop();
+  } finally {
+    trace.kill();
+  }
+  const stored = (id: number) =>
+    Buffer.concat(batchesIn(join(cluster.data, `broker-${id}`, `${topic}-0`)).map(({ bytes }) => bytes));
+  expect(stored(2).equals(stored(1)), 'the follower has other bytes than its leader');
+  await assign(cluster, topic, '1');
+  return trace.sendfileBytes() / topicBytes;
 }
 
 /** The fetches are small, so the kernel has read the corrupt batch ahead before one of them reaches it. */
@@ -78,11 +100,13 @@ async function restart(cluster: Cluster, launcher: readonly string[]) {
 
 export async function run(note: Note, { startCluster }: CaseContext) {
   const set = ['log.dir.write.buffer.bytes=262144', 'log.scrubber.enable=false'];
-  const cluster = await startCluster({ controllers: 1, brokers: 1, set });
+  const cluster = await startCluster({ controllers: 1, brokers: 2, set });
   try {
     await fill(cluster, 'cached');
     const written = await consume(cluster, 'cached');
     expect(written > 0.7, `only ${written} of the records that the broker wrote came by sendfile`);
+    const followed = await catchUp(cluster, 'cached');
+    expect(followed > 0.7, `only ${followed} of the records of a new follower came by sendfile`);
     await flipInEvictedSegment(cluster);
 
     await restart(cluster, []);
@@ -90,7 +114,9 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     const verified = await consume(cluster, 'cached');
     expect(unverified === 0, 'the broker trusts cached records that it has neither written nor verified');
     expect(verified > 0.7, `only ${verified} of the verified records came by sendfile`);
-    note(`by sendfile: ${written.toFixed(2)} of the written bytes, ${verified.toFixed(2)} of the verified ones`);
+    note(
+      `by sendfile: ${written.toFixed(2)} of the written bytes, ${verified.toFixed(2)} of the verified ones, ${followed.toFixed(2)} of a follower's`,
+    );
 
     const reasons = { EPERM: 'cachestat fails with EPERM', kill: 'ended with SIGSYS' };
     for (const [action, reason] of Object.entries(reasons)) {

@@ -1,10 +1,10 @@
 import type { Socket } from 'node:net';
 import type { LazyBytes } from '@milena/bytes';
 import { invariant } from '@milena/model';
+import { maySendFromFile, PROBE_BYTES, sendFromFile } from '@milena/packet-sockets';
 import type { FrameBufferPool } from './frame-buffer-pool';
 import type { ResponseFrame } from './kafka-connection';
 import type { SendScheduler } from './send-scheduler';
-import { plaintextDescriptor } from './socket-reader';
 
 /** Bytes written to a socket at a time. This is all the memory that a client which does not read can hold. */
 const CHUNK_BYTES = 128 * 1024;
@@ -21,12 +21,6 @@ const SMALL_CHUNK_BYTES = 16 * 1024;
  * smaller part, the additional write would cost as much as the copy.
  */
 const UNCOPIED_BYTES = { min: 256 * 1024, max: 2 * LARGE_CHUNKS.bytes } as const;
-/** For a smaller part, the additional writes around a file range cost more than the copy. */
-const FILE_PART_BYTES_MIN = 256 * 1024;
-/** The bytes that one call sends from a file. More would exceed a time slice. */
-const FILE_CALL_BYTES_MAX = 2 * 1024 * 1024;
-/** Node has no event for a socket that can take bytes again. The callback of a write of this size stands for one. */
-const PROBE_BYTES = 4096;
 
 /** The buffer pool and send scheduler that all connections of a listener share for their responses. */
 export interface SharedResponseResources {
@@ -137,26 +131,16 @@ export class ResponseWriter {
   /** Offers the socket the next bytes from their file. Returns false if they must be written as a chunk. */
   #sendFromFile(): boolean {
     const first = this.#waiting[0];
-    // The call would overtake bytes that Node has queued.
-    if (!isLazy(first) || this.#isSocketFull || this.#socket.writableLength > 0) return false;
-    const descriptor = this.#descriptorFor(first);
-    if (descriptor === undefined) return false;
-    const length = Math.min(first.length - this.#sentOfFirst, FILE_CALL_BYTES_MAX);
-    const sent = first.fileRange?.sendTo(descriptor, this.#sentOfFirst, length);
+    if (!isLazy(first) || this.#isSocketFull) return false;
+    const sent = sendFromFile(this.#socket, first, this.#sentOfFirst);
     if (sent === undefined) return false;
-    // The write that follows also reports a socket that has failed, or a file that has ended.
-    this.#isSocketFull = sent < length;
-    this.#advance(first, sent);
-    this.#waitingBytes -= sent;
-    this.#writtenBytes += sent;
-    if (sent > 0) this.#events.onSent(sent, 'file');
+    const { bytes, isSocketFull } = sent;
+    this.#isSocketFull = isSocketFull;
+    this.#advance(first, bytes);
+    this.#waitingBytes -= bytes;
+    this.#writtenBytes += bytes;
+    if (bytes > 0) this.#events.onSent(bytes, 'file');
     return true;
-  }
-
-  /** Returns the descriptor of the socket, if it is worth sending the part from its file. */
-  #descriptorFor(part: LazyBytes): number | undefined {
-    const isWorthwhile = part.length >= FILE_PART_BYTES_MIN && part.fileRange !== undefined;
-    return isWorthwhile ? plaintextDescriptor(this.#socket) : undefined;
   }
 
   #chunkBytesMax(): number {
@@ -212,7 +196,7 @@ export class ResponseWriter {
     let from = this.#sentOfFirst;
     for (const part of this.#waiting) {
       if (from === 0 && isLazy(part) && isSentUncopied(part, bytesMax)) break;
-      if (bytes > 0 && isLazy(part) && this.#descriptorFor(part) !== undefined) break;
+      if (bytes > 0 && isLazy(part) && maySendFromFile(this.#socket, part)) break;
       const left = part.length - from;
       const available = Buffer.isBuffer(part) ? left : part.availableBytes(from);
       bytes += available;

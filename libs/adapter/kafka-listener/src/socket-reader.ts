@@ -10,7 +10,7 @@ export type OnBytes = (chunk: Buffer, isFull?: boolean) => void;
 export type ReadPath = 'reused buffer' | 'stream';
 
 interface ServerSocketInternals {
-  _handle?: { readonly fd?: number } | null;
+  _handle?: object | null;
   _server?: unknown;
 }
 
@@ -53,17 +53,6 @@ export function attachReader(
   internals._server = null;
   internals._handle = null;
   return { socket, path: 'reused buffer', ...(buffered && { buffered }) };
-}
-
-/**
- * Returns the descriptor of a socket without TLS; undefined if it is closed. The number is valid only until the caller
- * returns to the event loop, because the operating system reuses it.
- */
-export function plaintextDescriptor(socket: Socket): number | undefined {
-  const descriptor = (socket as unknown as ServerSocketInternals)._handle?.fd;
-  return 'encrypted' in socket || socket.destroyed || descriptor === undefined || descriptor < 0
-    ? undefined
-    : descriptor;
 }
 
 /** Reads a socket through the public stream API, which allocates a buffer for each read. */

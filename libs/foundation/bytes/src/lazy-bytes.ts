@@ -15,6 +15,9 @@ export interface LazyBytes {
   readonly fileRange: FileRange | undefined;
 }
 
+/** For fewer bytes, the additional writes around a `FileRange` cost more than a copy. */
+export const FILE_RANGE_BYTES_MIN = 256 * 1024;
+
 /** Bytes that the operating system can pass from a file to a socket without a copy (`sendfile`). */
 export interface FileRange {
   /**

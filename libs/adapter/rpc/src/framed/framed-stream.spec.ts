@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { writeSync } from 'node:fs';
 import { createServer as createHttp2Server } from 'node:http2';
 import { connect, type AddressInfo } from 'node:net';
 import fc from 'fast-check';
@@ -96,6 +97,38 @@ describe('a message in parts', () => {
     stream.send(Buffer.alloc(0));
     expect(await closed).toBeUndefined();
     expect(messages.map(String)).toEqual([`head${String(content)}head`, 'next']);
+  });
+
+  it('comes from its file range, also if that is more than the socket takes at once', async () => {
+    const large = Buffer.alloc(LARGE_BYTES, 'bytes of a file.');
+    const calls = { bytes: 0, short: 0 };
+    function sendTo(socket: number, position: number, length: number): number {
+      let count = 0;
+      try {
+        count = writeSync(socket, large, position, length);
+      } catch {
+        // The socket is full.
+      }
+      calls.bytes += count;
+      if (count < length) calls.short += 1;
+      return count;
+    }
+    const part = { ...lazy(large), fileRange: { sendTo }, availableBytes: (at: number) => large.length - at };
+    const { endpoint } = await serve((stream) => stream.sendParts!([Buffer.from('head'), part, Buffer.from('end')]));
+    const { stream, messages } = call(endpoint);
+    stream.send(Buffer.alloc(0));
+    await waitUntil(() => messages.length === 1);
+    expect(messages[0]!.equals(Buffer.concat([Buffer.from('head'), large, Buffer.from('end')]))).toBe(true);
+    expect(calls.short).toBeGreaterThan(0);
+    expect(calls.bytes).toBeGreaterThanOrEqual(LARGE_BYTES - 4096 * calls.short);
+  });
+
+  it('cancels the stream if a file range has left the page cache, and its disk stalls', async () => {
+    const part = { ...lazy(content), fileRange: { sendTo: () => undefined }, load: () => new Promise<void>(() => {}) };
+    const { endpoint } = await serve((stream) => stream.sendParts!([part]));
+    const { stream, closed } = call(endpoint);
+    stream.send(Buffer.alloc(0));
+    expect(await closed).toMatchObject({ reason: 'reset' });
   });
 
   it('cancels the stream if a part cannot be read', async () => {

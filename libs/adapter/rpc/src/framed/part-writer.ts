@@ -1,14 +1,22 @@
 import type { Socket } from 'node:net';
 import type { LazyBytes } from '@milena/bytes';
 import { InvariantViolation } from '@milena/model';
+import { PROBE_BYTES, sendFromFile } from '@milena/packet-sockets';
 import { rethrowOutside } from '../pass-through';
 
 /** The bytes of a lazy part that the socket, and TLS behind it, hold at a time. */
 const PIECE_BYTES = 256 * 1024;
+/**
+ * How long a part that was in the page cache may wait for its disk. Everything behind it waits too, so the stream is then
+ * cancelled, and the peer's next request gets those bytes only once they have been read.
+ */
+const EVICTED_WAIT_MS = 500;
 
-/** Writes parts to a socket in order, and reads a lazy one only as fast as the socket takes it. */
+/** Writes parts to a socket in order. A lazy one is sent from its file, or read only as fast as the socket takes it. */
 export class PartWriter {
   readonly #parts: (Buffer | LazyBytes)[] = [];
+  /** The parts that had a file range when they were added. */
+  readonly #cached = new WeakSet<LazyBytes>();
   /** The memory of the parts that are not written yet. A lazy part counts as one piece. */
   queuedBytes = 0;
 
@@ -29,6 +37,7 @@ export class PartWriter {
     for (const part of parts) {
       const own = 'read' in part ? part : Buffer.from(part);
       this.#parts.push(own);
+      if (!Buffer.isBuffer(own) && own.fileRange !== undefined) this.#cached.add(own);
       this.queuedBytes += memoryOf(own);
     }
     if (wasBusy) return;
@@ -46,13 +55,24 @@ export class PartWriter {
   }
 
   async #writeLazy(part: LazyBytes): Promise<void> {
-    const buffer = Buffer.allocUnsafeSlow(PIECE_BYTES);
+    let buffer: Buffer | undefined;
     for (let position = 0; position < part.length && this.socket.writable;) {
-      const piece = buffer.subarray(0, part.availableBytes(position));
+      const sent = sendFromFile(this.socket, part, position);
+      position += sent?.bytes ?? 0;
+      if (sent?.isSocketFull === false) continue;
+      buffer ??= Buffer.allocUnsafeSlow(PIECE_BYTES);
+      const bytesMax = sent === undefined ? PIECE_BYTES : PROBE_BYTES;
+      const piece = buffer.subarray(0, Math.min(part.availableBytes(position), bytesMax));
       if (piece.length > 0) part.read(piece, position);
-      await (piece.length > 0 ? this.#write(piece) : part.load(position));
+      await (piece.length > 0 ? this.#write(piece) : this.#load(part, position));
       position += piece.length;
     }
+  }
+
+  async #load(part: LazyBytes, position: number): Promise<void> {
+    if (!this.#cached.has(part)) return part.load(position);
+    const timer = setTimeout(() => this.onUnreadable(new Error('its disk is slow')), EVICTED_WAIT_MS);
+    await part.load(position).finally(() => clearTimeout(timer));
   }
 
   /** Resolves when the socket no longer needs `bytes`. The stream learns of a failure from the socket's events. */

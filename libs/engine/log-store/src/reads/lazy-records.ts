@@ -82,7 +82,9 @@ export class LazyRecords implements LazyBytes, FileRange {
   }
 
   get fileRange(): FileRange | undefined {
-    return this.isInMemory || !this.#isTrusted(this.length - 1, 1) ? undefined : this;
+    // A large batch from the disk need not fit into the page cache.
+    const isRead = this.isInMemory || this.#large !== undefined;
+    return isRead || !this.#isTrusted(this.length - 1, 1) ? undefined : this;
   }
 
   sendTo(socket: number, position: number, length: number): number | undefined {

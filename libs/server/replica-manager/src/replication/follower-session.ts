@@ -30,7 +30,7 @@ export interface FollowerSessionOptions {
   readonly throttles: ReplicationThrottles;
   readonly clock: Clock;
   /** Whether the stream has `sendParts`. */
-  readonly defersLargeBatch: boolean;
+  readonly mayBeLazy: boolean;
   /** Called when a partition that a throttle or a disk read delayed can be read. */
   readonly onReadable: () => void;
 }
@@ -119,7 +119,7 @@ export class FollowerSession {
    */
   read({ replicaId, maxBytes }: ReplicaFetchRequest, lend: (bytes: number) => Buffer): readonly PositionRead[] {
     this.#catchUp.dropUnwanted();
-    const { defersLargeBatch } = this.options;
+    const { mayBeLazy } = this.options;
     const read: PositionRead[] = [];
     let bytes = 0;
     let partitionsLeft = PARTITIONS_WITH_RECORDS_MAX;
@@ -132,7 +132,7 @@ export class FollowerSession {
         bytes: partitionsLeft > 0 ? maxBytes - bytes : 0,
         minOneBatch: bytes === 0,
         allocate,
-        defersLargeBatch,
+        mayBeLazy,
       };
       const result =
         validateFollowerPosition(partition, replicaId, position, this.#tails) ??

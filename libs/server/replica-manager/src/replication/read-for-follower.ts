@@ -1,4 +1,4 @@
-import type { LazyBytes } from '@milena/bytes';
+import { FILE_RANGE_BYTES_MIN, type LazyBytes } from '@milena/bytes';
 import type { LogRead } from '@milena/log-store';
 import { success, ZERO_OFFSET, type Result } from '@milena/model';
 import { readBatchExtent } from '@milena/record-batch';
@@ -84,18 +84,30 @@ function readRecords(
   if (!wanted.ok || wanted.value === undefined) return wanted.ok ? success(NO_RECORDS) : wanted;
   if (loaded !== undefined) return loaded.ok ? success(withinLimit(loaded.value, wanted.value)) : loaded;
   const { from, upTo, maxBytes, minOneBatch } = wanted.value;
-  const { allocate, defersLargeBatch } = budget;
-  const attempt = partition.log.fetch({ from, upTo, maxBytes, minOneBatch, allocate, defersLargeBatch });
+  const { allocate, mayBeLazy } = budget;
+  const attempt = partition.log.fetch({ from, upTo, maxBytes, minOneBatch, allocate, defersLargeBatch: mayBeLazy });
   if (attempt.kind === 'ready') return success(attempt.records);
   if (attempt.kind === 'failed') return { ok: false, error: attempt.error };
+  const trusted = mayBeLazy ? readTrusted(partition, wanted.value) : undefined;
+  if (trusted !== undefined) return success(trusted);
   void catchUp.start(partition, fetch, attempt, maxBytes);
   return success(NO_RECORDS);
+}
+
+/**
+ * Returns the committed records that a consumer would get from the page cache (decision 37). Later ones may be truncated while
+ * the socket still refers to their pages.
+ */
+function readTrusted({ log, highWatermark }: Partition, read: LogRead): Buffer | LazyBytes | undefined {
+  if (read.from >= highWatermark) return undefined;
+  const attempt = log.fetch({ ...read, upTo: highWatermark, readNowMax: FILE_RANGE_BYTES_MIN });
+  return attempt.kind === 'ready' && attempt.isBeforeTail === true ? attempt.records : undefined;
 }
 
 /** Returns the leading batches that fit the limits of a read, which may have shrunk since the read began. */
 function withinLimit(records: Buffer | LazyBytes, { maxBytes, minOneBatch }: LogRead): Buffer | LazyBytes {
   if (records.length <= maxBytes) return records;
-  // Lazy records are a single batch.
+  // The lazy result of a read from the disk is a single batch.
   if (!Buffer.isBuffer(records)) return minOneBatch ? records : NO_RECORDS;
   for (let end = 0; ;) {
     const next = end + readBatchExtent(records, end).sizeInBytes;

@@ -91,7 +91,7 @@ class FollowerStream implements StreamHandlers {
     this.#lend = stream.lend ?? arena.lend;
     this.#session = new FollowerSession({
       ...options,
-      defersLargeBatch: stream.sendParts !== undefined,
+      mayBeLazy: stream.sendParts !== undefined,
       onReadable: () => this.#parked?.forceComplete(),
     });
     this.#spans = options.tracer.isOn
