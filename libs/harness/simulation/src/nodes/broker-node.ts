@@ -261,7 +261,12 @@ export class BrokerNode implements WatchedBroker {
 
   replicas(): readonly PartitionLog[] {
     if (!this.machine.isRunning) return [];
-    return this.#logs.flatMap((logs) => [...logs.logs()].filter((log) => !this.#isSuperseded(logs, log)));
+    // Checkers call this after every event.
+    const found: PartitionLog[] = [];
+    const mayHaveCopies = this.#logs.length > 1;
+    for (const logs of this.#logs)
+      for (const log of logs.logs()) if (!mayHaveCopies || !this.#isSuperseded(logs, log)) found.push(log);
+    return found;
   }
 
   /**

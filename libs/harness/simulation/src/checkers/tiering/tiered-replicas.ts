@@ -89,7 +89,10 @@ export class TieredReplicas {
         this.#checkStarts(broker, log, history);
         this.#markRestart(log, seen, isLeader);
       }
-      Object.assign(seen, { logStart, localStart, end, truncations });
+      seen.logStart = logStart;
+      seen.localStart = localStart;
+      seen.end = end;
+      seen.truncations = truncations;
     }
   }
 
