@@ -73,6 +73,8 @@ const threeMachines = {
 } as const;
 /** The rate leaves the brokers idle between requests, so that a request pays for every thread that it has to wake. */
 const singleRequests = { recordsPerBatch: 1, measuresLatency: true, warmUpRounds: 40 };
+/** A round has only dozens of requests, and V8 compiles a function after thousands of calls. */
+const reading = { warmUpRounds: 60 };
 
 const workload = (
   name: string,
@@ -111,20 +113,28 @@ export const WORKLOADS = [
     passes: 3,
   }),
   workload('large-batches', 'uncompressed, 256 KiB batches', { ...batchesOf256KiB, passes: 32 }),
-  workload('catch-up-large', 'consumer catches up, 256 KiB batches', { ...batchesOf256KiB, passes: 24, catchUps: 2 }),
+  workload('catch-up-large', 'consumer catches up, 256 KiB batches', {
+    ...reading,
+    ...batchesOf256KiB,
+    passes: 24,
+    catchUps: 2,
+  }),
   workload('catch-up-small', 'consumer catches up, 2 KiB batches', {
+    ...reading,
     ...batchesOf2KiB,
     batchesPerRequest: 6,
     passes: 1000,
     catchUps: 4,
   }),
   workload('read-committed', '`read_committed` consumer, a third of the transactions aborted', {
+    ...reading,
     ...batchesOf16KiB,
     isTransactional: true,
     passes: 60,
     catchUps: 4,
   }),
   workload('list-offsets', 'ListOffsets by time, lz4, 16 KiB batches', {
+    ...reading,
     ...batchesOf16KiB,
     compression: 'lz4',
     passes: 1000,
