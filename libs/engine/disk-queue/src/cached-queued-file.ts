@@ -37,11 +37,14 @@ export class CachedQueuedFile implements CachedFile {
     this.#use.watchedUpTo = Math.max(this.#use.watchedUpTo, end);
   }
 
+  isWritten(position: number, length: number): boolean {
+    return position + length <= this.node.size && !this.node.unwritten.overlaps(position, length);
+  }
+
   has(position: number, length: number): boolean {
-    const { node, slot } = this;
-    const isWritten = position + length <= node.size && !node.unwritten.overlaps(position, length);
-    const isUsable = this.isOpen() && this.changes.failure === undefined;
-    return isUsable && isWritten && slot.file !== undefined && this.cache.has(slot.file, position, length);
+    const { file } = this.slot;
+    const isUsable = this.isOpen() && this.changes.failure === undefined && this.isWritten(position, length);
+    return isUsable && file !== undefined && this.cache.has(file, position, length);
   }
 
   peek(target: Buffer, position: number): boolean {

@@ -10,6 +10,8 @@ export interface CachedFile {
   readonly isBusy: boolean;
   /** Makes `misses` cover the bytes before position `end`. */
   watch(end: number): void;
+  /** Whether no write of these bytes is queued. Only then can the cache have them. */
+  isWritten(position: number, length: number): boolean;
   has(position: number, length: number): boolean;
   /** Fills `target`, or returns false. */
   peek(target: Buffer, position: number): boolean;

@@ -14,12 +14,15 @@ const SOCKET = 7;
 
 /** Has every byte, except those of log files from `evicted.from` up to `evicted.to`. */
 class FakePageCache implements PageCache {
-  readonly pageBytes = 64;
+  pageBytes = 64;
   evicted = { from: 0, to: 0 };
+  /** Until a thread reads from an index. */
+  hasEvictedIndexes = false;
   readonly sent: Buffer[] = [];
 
   has({ path }: DiskFile, position: number, length: number): boolean {
-    return !path.endsWith('.log') || position >= this.evicted.to || position + length <= this.evicted.from;
+    if (!path.endsWith('.log')) return !this.hasEvictedIndexes;
+    return position >= this.evicted.to || position + length <= this.evicted.from;
   }
 
   peek(file: DiskFile, target: Buffer, position: number): boolean {
@@ -34,21 +37,30 @@ class FakePageCache implements PageCache {
 }
 
 /** A log of one segment whose batches have 100 offsets each, and have left the write buffer. */
-async function fixture(overrides: Partial<LogConfig> = {}) {
+async function fixture(overrides: Partial<LogConfig> = {}, { writeBufferBytes = 256, batches = BATCHES } = {}) {
   const time = createVirtualTime();
   const disk = createMemoryDisk({ clock: time.clock });
   const cache = new FakePageCache();
+  const open = disk.open.bind(disk);
+  disk.open = (path, options) => {
+    const file = open(path, options);
+    const read: DiskFile['read'] = (target, position) => {
+      if (path.endsWith('.index')) cache.hasEvictedIndexes = false;
+      return file.read(target, position);
+    };
+    return { ...file, read };
+  };
   const logs = await openDirectory(disk, time, {
     config: { ...DEFAULT_LOG_CONFIG, retentionMs: undefined, indexIntervalBytes: 2000, ...overrides },
     diskWriter: () => createMemoryDiskWriter({ disk, timers: time.timers }),
-    writeBufferBytes: 256,
+    writeBufferBytes,
     checkpointIntervalMs: 0,
     pageCache: cache,
   });
   const log = valueOf(logs.getOrCreate({ topic: 'orders', partition: 0 }, TOPIC_ID));
   const pass = (ms: number) => time.advance(ms);
   const append = () => valueOf(log.appendAsLeader(batch(100), 0));
-  for (let index = 0; index < BATCHES; index += 1) {
+  for (let index = 0; index < batches; index += 1) {
     append();
     await pass(1);
   }
@@ -108,6 +120,40 @@ describe('a fetch of cached records before the tail', () => {
     const { nextOffset } = valueOf(await awaitFetch(fetch(10, 40)));
     expect(fetch(nextOffset / 100).kind).toBe('on-disk');
     expect(fetch(nextOffset / 100 - 1)).toMatchObject({ nextOffset, isBeforeTail: true });
+  });
+
+  it('trusts the start of a segment', async () => {
+    const { fetch } = await fixture();
+    expect(fetch(0)).toMatchObject({ kind: 'ready', nextOffset: 800 });
+  });
+
+  it('verifies the first page after an append has read it from the disk', async () => {
+    const { cache, fetch, append, evict, pass } = await fixture({}, { batches: 1 });
+    cache.pageBytes = 2 * BATCH_BYTES;
+    evict(0, 1);
+    append();
+    evict(0, 0);
+    for (let index = 0; index < 20; index += 1) await (append(), pass(1));
+    expect({ reloaded: fetch(0).kind, later: fetch(5).kind }).toEqual({ reloaded: 'on-disk', later: 'ready' });
+  });
+
+  it('needs the disk only once after the index was evicted', async () => {
+    const { cache, log, fetch, append, pass } = await fixture();
+    log.roll();
+    for (let index = 0; index < 20; index += 1) await (append(), pass(1));
+    await awaitFetch(fetch(10, 20));
+    cache.hasEvictedIndexes = true;
+    const first = fetch(30, 20);
+    await awaitFetch(first);
+    expect({ first: first.kind, second: fetch(30, 20).kind }).toEqual({ first: 'on-disk', second: 'ready' });
+  });
+
+  it('trusts records again that it has verified in the file while the write buffer still has them', async () => {
+    const { fetch, pass } = await fixture({}, { writeBufferBytes: 1 << 20 });
+    await pass(TRUST_MS);
+    const first = fetch(10);
+    await awaitFetch(first);
+    expect({ first: first.kind, second: fetch(10).kind }).toEqual({ first: 'on-disk', second: 'ready' });
   });
 
   it('trusts nothing with log.trusted.cache.ms=0', async () => {

@@ -58,12 +58,20 @@ function* readInSegment(
     const isCutShort = leadBytes === 0 && start.position > readPosition;
     if (isFull || (end !== start && !isCutShort)) {
       view.readEnds.set(end.offset, end);
+      yield* cacheIndex(view, end);
       const records = bytes.subarray(start.position - readPosition, end.position - readPosition);
       if (end === start) return { view, start, records, nextOffset: from, large: undefined };
       return { view, start, records, nextOffset: end.offset, large };
     }
   }
   return undefined;
+}
+
+/** `fetchTrusted` needs the index, and cannot wait for it. Consecutive reads from the disk would never bring it back. */
+function* cacheIndex({ segment }: SegmentView, { position }: BatchBoundary): ReadSteps<void> {
+  // Records that are not written yet must not wait for a disk that may be stalled.
+  if (segment.file.pageCache()?.isWritten(0, position) === true)
+    yield* segment.offsetIndex.lookup({ by: 'position', atMost: position, skipped: 0 });
 }
 
 /** Reads and verifies batches off the event loop. With `readNowMax`, they stay in the log directory's bounded buffers. */

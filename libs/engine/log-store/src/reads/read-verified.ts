@@ -104,14 +104,16 @@ export function* readVerified(
   const { position, offset } = start;
   const corrupt = (reason: string) =>
     new CorruptBatch({ segmentBaseOffset: segment.baseOffset, position, offset, reason });
+  // A read that the write buffer may serve says nothing about the file. A thread gets only unwritten bytes from there.
+  const isBeforeBuffer = position < segment.file.cachedFrom();
+  let isWritten = false;
   // The header after the last batch is read too, because it confirms the fields that the CRC does not cover.
   function* read(count: number): ReadSteps<Buffer> {
     const wanted = Math.min(count + BATCH_HEADER_BYTES, size - position);
     const target = allocate(wanted).subarray(0, wanted);
+    isWritten = segment.file.pageCache()?.isWritten(position, wanted) === true;
     return target.subarray(0, yield { file: segment.file, position, target, skipsCopy: !mayPeek });
   }
-  // A read that the write buffer can serve says nothing about the file.
-  const bufferedFrom = segment.file.cachedFrom();
   const { batchBytes = 0 } = start;
   const readBytes = Math.max(maxBytes, batchBytes > LARGE_BYTES ? 0 : batchBytes);
   let bytes = yield* read(readBytes);
@@ -132,7 +134,8 @@ export function* readVerified(
     : intactPrefix(view, start, bytes, Math.max(maxBytes, first.sizeInBytes));
   if (intact.bytes.length === 0) throw corrupt(intact.defect ?? 'file ends inside the batch');
   const { end, isCorrected } = intact;
-  if (!isCorrected && position < bufferedFrom)
+  const isFromFile = isBeforeBuffer || (isWritten && !mayPeek && !isDeferred);
+  if (!isCorrected && !mayPeek && isFromFile)
     view.onVerified({ start: position, end: end.position, from: offset, upTo: end.offset });
   return intact;
 }

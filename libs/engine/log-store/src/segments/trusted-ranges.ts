@@ -41,6 +41,7 @@ export class TrustedRanges {
     if (cached === undefined) return;
     cached.watch(end);
     this.#clearAfterMiss(cached);
+    if (reloadsFirstPage(cached, start)) this.clear();
     const growing = this.#ranges.findLast(
       (range) => range.start <= start && start <= range.end && nowMs - range.atMs < trustMs / STEPS,
     );
@@ -87,8 +88,14 @@ export class TrustedRanges {
 
 /**
  * Whether bytes of a trusted range have stayed in the cache. An append to an evicted file reads its last page from the disk,
- * and no read misses. That shows only in the page before, so the first page of a file is never trusted.
+ * and no read misses. That shows only in the page before.
  */
 export function isStillCached(file: CachedFile, position: number, length: number): boolean {
-  return position >= file.pageBytes && file.has(position - file.pageBytes, length + file.pageBytes);
+  const from = Math.max(0, position - file.pageBytes);
+  return file.has(from, position + length - from);
+}
+
+/** Whether an append at `position` reads the first page from the disk. No page before it would show that later. */
+function reloadsFirstPage(file: CachedFile, position: number): boolean {
+  return position > 0 && position < file.pageBytes && file.isWritten(0, position) && !file.has(0, position);
 }
