@@ -230,6 +230,13 @@ describe('a search by time in the page cache', () => {
     expect(await log.offsetForTimestampAsync(NOW, at(1050))).toMatchObject({ error: { code: 'CORRUPT_MESSAGE' } });
   });
 
+  it('leaves consumers their trusted range, however many places it reads', async () => {
+    const { log, fetch, pass } = await fixture({ indexIntervalBytes: 1 }, { batches: 200 });
+    await pass(TRUST_MS / 2);
+    for (let index = 199; index > 100; index -= 1) await log.offsetForTimestampAsync(NOW, at(100 * index));
+    expect(fetch(10).kind).toBe('ready');
+  });
+
   it('ends the trust in a range into which the kernel may have read ahead', async () => {
     const { log, fetch, evict } = await fixture();
     evict(50, 55);

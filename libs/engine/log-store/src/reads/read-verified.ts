@@ -134,7 +134,8 @@ export function* readVerified(
     : intactPrefix(view, start, bytes, Math.max(maxBytes, first.sizeInBytes));
   if (intact.bytes.length === 0) throw corrupt(intact.defect ?? 'file ends inside the batch');
   const { end, isCorrected } = intact;
-  const isFromFile = isBeforeBuffer || (isWritten && !mayPeek && !isDeferred);
+  const isFromFile = isBeforeBuffer || (isWritten && !isDeferred);
+  // The small ranges of searches would push out those of consumers.
   if (!isCorrected && !mayPeek && isFromFile)
     view.onVerified({ start: position, end: end.position, from: offset, upTo: end.offset });
   return intact;
