@@ -119,6 +119,8 @@ export interface ChannelStream {
    * stream is cancelled if one cannot be read, or if one with a file range waits for its disk. Undefined if the stream needs a message in memory.
    */
   readonly sendParts: ((parts: readonly (Uint8Array | LazyBytes)[]) => void) | undefined;
+  /** True if `sendParts` passes a file range to the socket, which TLS rules out. */
+  readonly sendsFileRanges?: boolean;
   /** True if the stream bypasses HTTP/2 (decision 55), and so is not gRPC. */
   readonly isFramed?: boolean;
   /**

@@ -34,6 +34,10 @@ export class FramedStream implements ChannelStream {
     socket.write(PREFACE);
   }
 
+  get sendsFileRanges(): boolean {
+    return !('encrypted' in this.socket);
+  }
+
   readonly lend = (bytes: number): Buffer => this.#frame(bytes).subarray(LENGTH_BYTES);
 
   #frame(messageBytes: number): Buffer {

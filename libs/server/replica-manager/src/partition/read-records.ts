@@ -13,8 +13,10 @@ export interface ReadBudget {
 /** The read budget of a response that copies its records. They are read into buffers from `allocate`. */
 export interface CopyingBudget extends ReadBudget {
   readonly allocate: (bytes: number) => Buffer;
-  /** Whether the response can send records that are not in memory: a large batch, or a range of the page cache. */
-  readonly mayBeLazy: boolean;
+  /** Whether the response can send a large batch without holding it in memory. */
+  readonly defersLargeBatch: boolean;
+  /** Whether the response can send records from their file. */
+  readonly sendsFileRanges: boolean;
 }
 
 /** The read budget of a consumer's response. Records beyond `readNowMax` bytes are read only when they are sent. */

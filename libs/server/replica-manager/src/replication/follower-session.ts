@@ -30,7 +30,8 @@ export interface FollowerSessionOptions {
   readonly throttles: ReplicationThrottles;
   readonly clock: Clock;
   /** Whether the stream has `sendParts`. */
-  readonly mayBeLazy: boolean;
+  readonly defersLargeBatch: boolean;
+  readonly sendsFileRanges: boolean;
   /** Called when a partition that a throttle or a disk read delayed can be read. */
   readonly onReadable: () => void;
 }
@@ -119,7 +120,7 @@ export class FollowerSession {
    */
   read({ replicaId, maxBytes }: ReplicaFetchRequest, lend: (bytes: number) => Buffer): readonly PositionRead[] {
     this.#catchUp.dropUnwanted();
-    const { mayBeLazy } = this.options;
+    const { defersLargeBatch, sendsFileRanges } = this.options;
     const read: PositionRead[] = [];
     let bytes = 0;
     let partitionsLeft = PARTITIONS_WITH_RECORDS_MAX;
@@ -132,7 +133,8 @@ export class FollowerSession {
         bytes: partitionsLeft > 0 ? maxBytes - bytes : 0,
         minOneBatch: bytes === 0,
         allocate,
-        mayBeLazy,
+        defersLargeBatch,
+        sendsFileRanges,
       };
       const result =
         validateFollowerPosition(partition, replicaId, position, this.#tails) ??

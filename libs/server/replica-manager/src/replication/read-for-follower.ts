@@ -84,11 +84,12 @@ function readRecords(
   if (!wanted.ok || wanted.value === undefined) return wanted.ok ? success(NO_RECORDS) : wanted;
   if (loaded !== undefined) return loaded.ok ? success(withinLimit(loaded.value, wanted.value)) : loaded;
   const { from, upTo, maxBytes, minOneBatch } = wanted.value;
-  const { allocate, mayBeLazy } = budget;
-  const attempt = partition.log.fetch({ from, upTo, maxBytes, minOneBatch, allocate, defersLargeBatch: mayBeLazy });
+  const { allocate, defersLargeBatch, sendsFileRanges } = budget;
+  const attempt = partition.log.fetch({ from, upTo, maxBytes, minOneBatch, allocate, defersLargeBatch });
   if (attempt.kind === 'ready') return success(attempt.records);
   if (attempt.kind === 'failed') return { ok: false, error: attempt.error };
-  const trusted = mayBeLazy ? readTrusted(partition, wanted.value) : undefined;
+  // Otherwise each piece would take a turn of the event loop, and a follower could fall behind a busy leader.
+  const trusted = sendsFileRanges ? readTrusted(partition, wanted.value) : undefined;
   if (trusted !== undefined) return success(trusted);
   void catchUp.start(partition, fetch, attempt, maxBytes);
   return success(NO_RECORDS);

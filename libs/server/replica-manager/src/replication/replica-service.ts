@@ -91,7 +91,8 @@ class FollowerStream implements StreamHandlers {
     this.#lend = stream.lend ?? arena.lend;
     this.#session = new FollowerSession({
       ...options,
-      mayBeLazy: stream.sendParts !== undefined,
+      defersLargeBatch: stream.sendParts !== undefined,
+      sendsFileRanges: stream.sendsFileRanges === true,
       onReadable: () => this.#parked?.forceComplete(),
     });
     this.#spans = options.tracer.isOn
