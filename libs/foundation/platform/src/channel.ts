@@ -116,7 +116,8 @@ export interface ChannelStream {
   readonly lend: ((bytes: number) => Buffer) | undefined;
   /**
    * Sends the concatenation of `parts` as one message, and reads the lazy ones only as fast as the peer receives them. The
-   * stream is cancelled if one cannot be read, or if one with a file range waits for its disk. Undefined if the stream needs a message in memory.
+   * stream is cancelled if one cannot be read, or if one with a file range waits for its disk. Undefined if the stream needs a
+   * message in memory.
    */
   readonly sendParts: ((parts: readonly (Uint8Array | LazyBytes)[]) => void) | undefined;
   /** True if `sendParts` passes a file range to the socket, which TLS rules out. */
