@@ -1,13 +1,11 @@
-import { freeBuffer } from '@milena/bytes';
-
 /**
  * Frees a buffer that a decoder has allocated. The next frame then reuses its memory, whereas waiting for the
  * garbage collector means page faults that cost more than the decompression.
  */
-export function releaseBuffer(bytes: Buffer): void {
-  if (bytes.length === 0 || bytes.length !== bytes.buffer.byteLength) return;
+export function releaseBuffer({ buffer, length }: Buffer): void {
+  if (length === 0 || length !== buffer.byteLength) return;
   try {
-    freeBuffer(bytes);
+    (buffer as ArrayBuffer & { transfer(length: number): ArrayBuffer }).transfer(0);
   } catch {
     // The buffer is not detachable, so the garbage collector frees it.
   }
