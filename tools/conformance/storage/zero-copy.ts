@@ -111,6 +111,8 @@ export async function run(note: Note, { startCluster }: CaseContext) {
 
     await restart(cluster, []);
     const unverified = await consume(cluster, 'cached');
+    // If the kernel has evicted the file, the first reader only brings it back: each miss ends the trust.
+    await consume(cluster, 'cached');
     const verified = await consume(cluster, 'cached');
     expect(unverified === 0, 'the broker trusts cached records that it has neither written nor verified');
     expect(verified > 0.7, `only ${verified} of the verified records came by sendfile`);
