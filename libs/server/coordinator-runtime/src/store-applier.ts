@@ -61,7 +61,7 @@ export class StoreApplier<Image> {
       let isAbandoned = false;
       const abandon = (): void => {
         isAbandoned = true;
-        logger.warn('coordinator store is stalled; loading from the full log', { ...partition.topicPartition });
+        logger.warn('coordinator store is busy or stalled; loading from the full log', { ...partition.topicPartition });
         resolve(undefined);
       };
       let timer = timers.after(stallTimeoutMs, abandon);
