@@ -23,6 +23,6 @@ export function claimStorageId(image: MetadataImage, request: ClaimStorageIdRequ
     return decide([], failure('UNSUPPORTED_VERSION', `tiered storage requires ${REMOTE_STORAGE_FEATURE} 1`));
   if (image.remoteStorage !== undefined) return decide([], success(image.remoteStorage.storageId));
   const { storageId } = request;
-  const unused = { generation: 0, ownerTag: '', heartbeat: '', previousHeartbeat: '', isRetentionPaused: false };
-  return decide([{ type: 'RemoteStorageRecord', storageId, ...unused }], success(storageId));
+  const unused = { generation: 0, ownerTag: '00000000', heartbeat: '', previousHeartbeat: '' };
+  return decide([{ type: 'RemoteStorageRecord', storageId, ...unused, isRetentionPaused: false }], success(storageId));
 }

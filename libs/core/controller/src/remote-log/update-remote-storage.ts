@@ -61,7 +61,7 @@ function changedState(current: RemoteStorageState, change: RemoteStorageChange):
     return success({ ...withNewGeneration(current), generation, ownerTag, heartbeat, previousHeartbeat: '' });
   return success({
     ...current,
-    ownerTag: current.ownerTag || ownerTag,
+    ownerTag: current.heartbeat === '' ? ownerTag : current.ownerTag,
     heartbeat,
     previousHeartbeat: replacedHeartbeat,
   });

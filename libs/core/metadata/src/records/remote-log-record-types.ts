@@ -29,7 +29,10 @@ export interface RemoteStorageState {
   readonly storageId: Uuid;
   /** The generation of the last take-over of the store; 0 if there was none. */
   readonly generation: number;
-  /** Eight hexadecimal digits in the name of each object of this generation; empty before the first heartbeat. */
+  /**
+   * Eight hexadecimal digits in the name of each object of this generation; zeros before the first heartbeat. Empty if a
+   * version without heartbeats has written the claim.
+   */
   readonly ownerTag: string;
   /** The name of the newest heartbeat object, which may not be written yet; empty before the first. */
   readonly heartbeat: string;

@@ -68,7 +68,7 @@ it('takes the store over if the controller has lost the heartbeat that this brok
     controller: {
       async updateStorage({ replacedHeartbeat, generation }) {
         if (replacedHeartbeat === '') generations.push(generation);
-        return success(image.remoteStorage!);
+        return success({ ...image.remoteStorage!, ownerTag: '' });
       },
     },
   });

@@ -192,7 +192,8 @@ export class StoreHistory {
       if (state === undefined || committed.value.heartbeat !== state.heartbeat) continue;
       this.#initialSequence = sequenceOf(state.heartbeat);
       const newest = stored?.value.at(-1);
-      if (state.heartbeat === '' && newest === (this.#forgottenHeartbeat ??= newest))
+      // A copy from before the first heartbeat lacks it too, but has a tag.
+      if (state.ownerTag === '' && newest === (this.#forgottenHeartbeat ??= newest))
         return { state, writeError: undefined, isForgotten: true };
       return found === 'forked'
         ? diverged(`Another copy of this cluster has used ${store.url}, and has written the heartbeat ${newest}.`)

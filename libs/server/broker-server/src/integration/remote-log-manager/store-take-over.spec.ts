@@ -80,6 +80,22 @@ describe('a snapshot of a running cluster', () => {
     expect(stateOf(copy)).toBe('available');
   });
 
+  it('only reads if it is older than the first heartbeat of its stopped original', async () => {
+    const [original, copy] = [new BackupFixture(), new BackupFixture()];
+    for (const cluster of [original, copy]) {
+      await cluster.launch(1);
+      await cluster.time.runUntil(() => cluster.log.image.remoteStorage !== undefined);
+    }
+    copy.kill(1);
+    copy.seed = 1;
+    await original.time.advance(SETTLE_MS);
+    copy.replaceStore(original);
+    expect(copy.log.image.remoteStorage).toMatchObject({ heartbeat: '' });
+    await copy.start(1);
+    await copy.time.advance(SETTLE_MS);
+    expect(stateOf(copy)).toBe('diverged');
+  });
+
   it('only reads if the original has uploaded more, but has stopped before its next heartbeat', async () => {
     const { original, copy } = await twins({ 'remote.log.manager.task.interval.ms': '20000' });
     await original.writeSegments('c', 'd');

@@ -156,8 +156,8 @@ export type RemoteStorageRecord = Message<"milena.metadata.v1.RemoteStorageRecor
   generation: number;
 
   /**
-   * Eight hexadecimal digits in the name of each object that the cluster has written in this generation; empty before
-   * the first heartbeat.
+   * Eight hexadecimal digits in the name of each object that the cluster has written in this generation; zeros before
+   * the first heartbeat. Empty if a version without heartbeats has written the record.
    *
    * @generated from field: string owner_tag = 3;
    */
