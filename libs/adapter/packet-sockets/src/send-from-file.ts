@@ -18,6 +18,11 @@ export interface SentFromFile {
   readonly isSocketFull: boolean;
 }
 
+/** Whether the operating system can write to a socket by itself, which TLS rules out. */
+export function takesFileRanges(socket: Socket): boolean {
+  return !('encrypted' in socket);
+}
+
 /** Whether `sendFromFile` may send some of `part`, which then must not share a write with the bytes before it. */
 export function maySendFromFile(socket: Socket, part: LazyBytes): boolean {
   return descriptorFor(socket, part) !== undefined;
@@ -35,7 +40,7 @@ export function sendFromFile(socket: Socket, part: LazyBytes, position: number):
 
 /** The descriptor is valid only until the caller returns to the event loop, because the operating system reuses it. */
 function descriptorFor(socket: Socket, part: LazyBytes): number | undefined {
-  if (part.length < FILE_RANGE_BYTES_MIN || 'encrypted' in socket || socket.destroyed) return undefined;
+  if (part.length < FILE_RANGE_BYTES_MIN || !takesFileRanges(socket) || socket.destroyed) return undefined;
   const descriptor = (socket as SocketInternals)._handle?.fd;
   return descriptor === undefined || descriptor < 0 || part.fileRange === undefined ? undefined : descriptor;
 }

@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { writeSync } from 'node:fs';
 import { createServer as createHttp2Server } from 'node:http2';
-import { connect, type AddressInfo } from 'node:net';
+import { connect, Socket, type AddressInfo } from 'node:net';
+import { TLSSocket } from 'node:tls';
 import fc from 'fast-check';
 import { freeBuffer, holdBuffer, LARGE_BYTES as HELD_BYTES, type LazyBytes } from '@milena/bytes';
 import type { Endpoint } from '@milena/model';
@@ -10,6 +11,7 @@ import { createGrpcConnector } from '../grpc-connector';
 import { createGrpcServer, type GrpcServer } from '../grpc-server';
 import { waitUntil } from '../testing/wait-until';
 import { FrameReader } from './frame-reader';
+import { FramedStream } from './framed-stream';
 import { END, LENGTH_BYTES, PREFACE } from './framing';
 import { BARE_SERVER } from '../testing/bare-server';
 
@@ -142,6 +144,16 @@ describe('a message in parts', () => {
 });
 
 describe('a framed stream', () => {
+  it('asks for file ranges only without TLS', () => {
+    const asks = (socket: Socket) => {
+      const stream = new FramedStream(socket, { onMessage() {}, onClosed() {} }, 1);
+      stream.cancel();
+      return stream.sendsFileRanges;
+    };
+    const sockets = { plaintext: asks(new Socket()), tls: asks(new TLSSocket(new Socket())) };
+    expect(sockets).toEqual({ plaintext: true, tls: false });
+  });
+
   it('passes on a large frame in memory that its receiver can keep, and frees that otherwise', () => {
     const frames: Buffer[] = [];
     const onFrame = (frame: Buffer) => void frames.push((frame[0] === 1 && holdBuffer(frame)) || frame);

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { MalformedInput, type LazyBytes } from '@milena/bytes';
+import { takesFileRanges } from '@milena/packet-sockets';
 import type { ChannelFailure, ChannelStream, StreamHandlers } from '@milena/platform';
 import { CANCELLED, socketFailure } from '../channel-failure';
 import { rethrowOutside } from '../pass-through';
@@ -35,7 +36,7 @@ export class FramedStream implements ChannelStream {
   }
 
   get sendsFileRanges(): boolean {
-    return !('encrypted' in this.socket);
+    return takesFileRanges(this.socket);
   }
 
   readonly lend = (bytes: number): Buffer => this.#frame(bytes).subarray(LENGTH_BYTES);

@@ -1,6 +1,6 @@
 import type { LazyBytes } from '@milena/bytes';
 import type { DeferredFetch } from '@milena/log-store';
-import { success, type Result } from '@milena/model';
+import { success, type Offset, type Result } from '@milena/model';
 import type { ReplicaFetchPartition } from '@milena/replication';
 import type { Partition } from '../partition/partition';
 import { retriableIfCorrupt } from '../partition/read-records';
@@ -24,6 +24,8 @@ interface CatchUpRead {
 export class CatchUpReads {
   readonly #reads = new Map<Partition, CatchUpRead>();
   readonly #bytesByDirectory = new Map<string, number>();
+  /** The fetch offset of the last response with records or an error. */
+  readonly #sentFrom = new WeakMap<Partition, Offset>();
 
   /** `onRead` is called when a read has finished. */
   constructor(private readonly onRead: () => void) {}
@@ -43,9 +45,15 @@ export class CatchUpReads {
   }
 
   /** Drops the result for a partition after a response has included it. */
-  sent(partition: Partition): void {
+  sent(partition: Partition, { fetchOffset }: ReplicaFetchPartition): void {
+    this.#sentFrom.set(partition, fetchOffset);
     const read = this.#reads.get(partition);
     if (read?.result !== undefined) this.#drop(partition, read);
+  }
+
+  /** Whether the follower asks again for what it was sent last. It may then have found a wrong CRC. */
+  isRepeated(partition: Partition, { fetchOffset }: ReplicaFetchPartition): boolean {
+    return this.#sentFrom.get(partition) === fetchOffset;
   }
 
   /** Drops the results that were not requested since the last call. */

@@ -158,7 +158,7 @@ export class FollowerSession {
       if (!this.#incremental.mustRespond(partition, position, result)) continue;
       changed.push(result);
       if (result.records.length > 0) this.#throttles.get(partition)?.replicated(result.records.length);
-      if (result.records.length > 0 || result.error !== 'NONE') this.#catchUp.sent(partition);
+      if (result.records.length > 0 || result.error !== 'NONE') this.#catchUp.sent(partition, position);
       this.#positions.delete(partition);
       this.#active.delete(partition);
     }

@@ -88,8 +88,9 @@ function readRecords(
   const attempt = partition.log.fetch({ from, upTo, maxBytes, minOneBatch, allocate, defersLargeBatch });
   if (attempt.kind === 'ready') return success(attempt.records);
   if (attempt.kind === 'failed') return { ok: false, error: attempt.error };
-  // Otherwise each piece would take a turn of the event loop, and a follower could fall behind a busy leader.
-  const trusted = sendsFileRanges ? readTrusted(partition, wanted.value) : undefined;
+  // Without file ranges, each piece would take a turn of the event loop, and a follower could fall behind a busy leader.
+  const mayTrust = sendsFileRanges && !catchUp.isRepeated(partition, fetch);
+  const trusted = mayTrust ? readTrusted(partition, wanted.value) : undefined;
   if (trusted !== undefined) return success(trusted);
   void catchUp.start(partition, fetch, attempt, maxBytes);
   return success(NO_RECORDS);

@@ -10,6 +10,7 @@ import {
   noTracer,
   type Connector,
   type Meter,
+  type PageCache,
   type Platform,
   type TraceContext,
   type Tracer,
@@ -77,6 +78,7 @@ export interface ClusterFixtureOptions {
   readonly executor?: 'thread' | 'same-thread';
   /** With the executor `thread`, the number of files of segments that a broker holds open. Default 1000. */
   readonly filesMax?: number;
+  readonly pageCache?: PageCache;
 }
 
 /** The state of a broker that survives a restart. */
@@ -284,7 +286,7 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
     const writeBufferBytes = this.server.number('log.dir.write.buffer.bytes');
     for (const [index, path] of this.#directories.entries()) {
       const opening = openLogDirectory({
-        pageCache: undefined,
+        pageCache: this.options.pageCache,
         ...platform,
         path,
         config: DEFAULT_LOG_CONFIG,
