@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { batchesIn, flip, HEADER_BYTES } from '../harness/bit-rot/segment-bytes.ts';
+import { batchesIn, flip, HEADER_BYTES, logBytes } from '../harness/bit-rot/segment-bytes.ts';
 import type { CaseContext, Note } from '../harness/case-context.ts';
 import { produceLines, readAll } from '../harness/clients/kcat.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
@@ -60,8 +60,7 @@ async function catchUp(cluster: Cluster, topic: string) {
   } finally {
     trace.kill();
   }
-  const stored = (id: number) =>
-    Buffer.concat(batchesIn(join(cluster.data, `broker-${id}`, `${topic}-0`)).map(({ bytes }) => bytes));
+  const stored = (id: number) => logBytes(join(cluster.data, `broker-${id}`, `${topic}-0`));
   expect(stored(2).equals(stored(1)), 'the follower has other bytes than its leader');
   await assign(cluster, topic, '1');
   return trace.sendfileBytes() / topicBytes;
@@ -110,9 +109,9 @@ export async function run(note: Note, { startCluster }: CaseContext) {
     await flipInEvictedSegment(cluster);
 
     await restart(cluster, []);
+    // The kernel may have evicted the file by now, and each miss would end the trust.
+    logBytes(join(cluster.data, 'broker-1', 'cached-0'));
     const unverified = await consume(cluster, 'cached');
-    // If the kernel has evicted the file, the first reader only brings it back: each miss ends the trust.
-    await consume(cluster, 'cached');
     const verified = await consume(cluster, 'cached');
     expect(unverified === 0, 'the broker trusts cached records that it has neither written nor verified');
     expect(verified > 0.7, `only ${verified} of the verified records came by sendfile`);
