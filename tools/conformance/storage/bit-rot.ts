@@ -7,7 +7,7 @@ import type { Note, CaseContext } from '../harness/case-context.ts';
 import { random } from '../harness/case-random.ts';
 import type { Json } from '../harness/clients/admin-messages.ts';
 import type { CliOutputs } from '../harness/clients/cli-outputs.ts';
-import { partitionsOf } from '../harness/clients/kcat.ts';
+import { partitionsOf, produceLines } from '../harness/clients/kcat.ts';
 import { monitorPage, valueOf } from '../harness/clients/metrics-page.ts';
 import { createTopic, milena, milenaJson, runMilena, type Cluster } from '../harness/cluster.ts';
 import { python } from '../harness/prerequisites.ts';
@@ -20,6 +20,7 @@ export const tier = 'affected';
 export const timeoutMs = 280_000;
 
 const FLIPS = 100;
+const WRITE_BUFFER_BYTES = 256 * 1024;
 const BROKERS = [1, 2, 3];
 const TOPICS = ['plain', 'compressed', 'transactional', 'compacted'];
 
@@ -75,6 +76,11 @@ async function fill(cluster: Cluster) {
   await until('every replica to be compacted', 60_000, () => {
     const logs = BROKERS.map((id) => unlessReplaced(() => logBytes(directoryOf(cluster, id, 'compacted'))));
     return logs.every((bytes) => bytes !== undefined && bytes.length < uncompacted * 0.85 && logs[0]?.equals(bytes));
+  });
+  // Otherwise consumers would get intact records from the write buffer, and never read the disk.
+  await create('filler', 3);
+  await produceLines(cluster.bootstrap, 'filler', `${'.'.repeat(255)}\n`.repeat(WRITE_BUFFER_BYTES / 64), {
+    batchRecords: 64,
   });
 }
 
@@ -250,6 +256,7 @@ export async function run(note: Note, { startCluster }: CaseContext) {
       'log.scrubber.enable=false',
       'log.scrubber.interval.ms=1000',
       'log.scrubber.repair.backoff.ms=500',
+      `log.dir.write.buffer.bytes=${WRITE_BUFFER_BYTES}`,
       'log.cleaner.backoff.ms=200',
       'transaction.state.log.num.partitions=1',
     ],
