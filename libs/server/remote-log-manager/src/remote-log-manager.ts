@@ -185,7 +185,11 @@ export class RemoteLogManager implements BrokerModule, RemoteLogs, RemoteLogStat
 
   /** Retention must free the disks during an outage (KAFKA-19952), unless the broker may be part of a copy. */
   get mayApplyRetention(): boolean {
-    return this.ownership.wasOwned && !this.#storage().isRetentionPaused;
+    return this.ownership.wasOwned && !this.isRetentionPaused;
+  }
+
+  get isRetentionPaused(): boolean {
+    return this.#storage().isRetentionPaused;
   }
 
   /** Waits until `remote.log.manager.copy.max.bytes.per.second` allows an upload. Resolves to false if the broker stops. */
@@ -345,7 +349,7 @@ export class RemoteLogManager implements BrokerModule, RemoteLogs, RemoteLogStat
       leaders: () => this.#leaders.all(),
       storeStatus: () => this.storeStatus(),
       unexplainedBytes,
-      isRetentionPaused: () => this.#storage().isRetentionPaused,
+      isRetentionPaused: () => this.isRetentionPaused,
     });
   }
 

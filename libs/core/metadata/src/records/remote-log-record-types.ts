@@ -38,7 +38,7 @@ export interface RemoteStorageState {
   readonly heartbeat: string;
   /** The name of the heartbeat object before it, which is written; empty for the first heartbeat of a generation. */
   readonly previousHeartbeat: string;
-  /** Whether retention deletes no records of partitions with a remote log, until an operator resumes it. */
+  /** Whether retention deletes no records of tiered partitions, until an operator resumes it. */
   readonly isRetentionPaused: boolean;
   /** Unset until the first recovery point of the backup has begun. */
   readonly recoveryPoints?: RecoveryPoints;

@@ -22,8 +22,23 @@ export function deleteRecordsBefore(log: LogState, before: Offset): Result<Offse
  * segments.
  */
 export function deleteOldSegments(log: LogState, now: TimestampMs, highWatermark: Offset): number {
+  const count = countExpired(log, now, highWatermark);
+  if (count === 0 || count < log.segments.all.length) return deleteFirst(log, count, highWatermark);
+  // The closed segments go first: on a full disk the roll waits for their space, and would hold them back.
+  const closed = deleteFirst(log, count - 1, highWatermark);
+  rollLog(log, { deletesAll: true });
+  return closed + deleteFirst(log, 1, highWatermark);
+}
+
+/** Implements `PartitionLog.countExpiredOffsets`. */
+export function countExpiredOffsets(log: LogState, now: TimestampMs, highWatermark: Offset): number {
+  const count = countExpired(log, now, highWatermark);
+  return count === 0 ? 0 : Math.max(0, log.segments.endOf(count - 1, log.logEndOffset) - log.logStartOffset);
+}
+
+function countExpired(log: LogState, now: TimestampMs, highWatermark: Offset): number {
   const { segments, config, logStartOffset, logEndOffset } = log;
-  const count = countDeletableSegments({
+  return countDeletableSegments({
     segments,
     config,
     logStartOffset,
@@ -32,11 +47,6 @@ export function deleteOldSegments(log: LogState, now: TimestampMs, highWatermark
     now,
     isUploaded: false,
   });
-  if (count === 0 || count < segments.all.length) return deleteFirst(log, count, highWatermark);
-  // The closed segments go first: on a full disk the roll waits for their space, and would hold them back.
-  const closed = deleteFirst(log, count - 1, highWatermark);
-  rollLog(log, { deletesAll: true });
-  return closed + deleteFirst(log, 1, highWatermark);
 }
 
 /** Deletes the first `count` segments for retention, and returns `count`. */

@@ -17,7 +17,7 @@ import type { CleanableBounds, CleanablePart } from '../compaction/cleanable-par
 import { compactLog } from '../compaction/compact-log';
 import type { Compaction, CompactionRequest } from '../compaction/compaction-request';
 import { findCleanablePart } from '../compaction/find-cleanable-part';
-import { deleteOldSegments, deleteRecordsBefore } from '../changes/delete-segments';
+import { countExpiredOffsets, deleteOldSegments, deleteRecordsBefore } from '../changes/delete-segments';
 import { LogIntegrity } from '../integrity/log-integrity';
 import { findGapStart } from '../reads/find-gap-start';
 import { PreparedChange } from '../changes/prepared-change';
@@ -451,6 +451,11 @@ export class PartitionLog {
     this.log.superseded.expire();
     this.log.reads.buffers.trim();
     return deleteOldSegments(this.#working(), now, highWatermark);
+  }
+
+  /** Counts the offsets that `deleteOldSegments` would delete. Throws DiskError. */
+  countExpiredOffsets(now: TimestampMs, highWatermark: Offset): number {
+    return countExpiredOffsets(this.#working(), now, highWatermark);
   }
 
   /** Returns the part of the log that is eligible for compaction. */

@@ -262,11 +262,18 @@ describe('ResumeRetention', () => {
     });
   });
 
-  it('fails, also in a dry run, while a tiered partition has no leader, unless the deletion is confirmed', async () => {
-    const { state, call } = await paused(0, [
-      ...topic('orders', 1, [-1]),
-      { type: 'RemoteLogRecord', topicId: testUuid(1), partitionId: 0, ...emptyRemoteLog(1, offset(0)) },
-    ]);
+  it.each<MetadataRecord>([
+    { type: 'RemoteLogRecord', topicId: testUuid(1), partitionId: 0, ...emptyRemoteLog(1, offset(0)) },
+    {
+      type: 'ConfigRecord',
+      resourceType: 'TOPIC',
+      resourceName: 'orders',
+      name: 'remote.storage.enable',
+      value: 'true',
+    },
+  ])('fails unless confirmed, also in a dry run, while a tiered partition has no leader ($type)', async (tiered) => {
+    const level = { type: 'FeatureLevelRecord', name: 'remote.storage.version', featureLevel: 1 } as const;
+    const { state, call } = await paused(0, [level, ...topic('orders', 1, [-1]), tiered]);
     expect((await call({ validateOnly: true })).failure?.message).toContain('has no leader');
     expect((await call()).failure?.message).toContain('has no leader');
     expect(state.isResumed).toBe(false);

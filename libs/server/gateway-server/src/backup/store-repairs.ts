@@ -1,5 +1,6 @@
 import { partitionIn, topicName, type AdminCall, type AdminRequest, type AdminResponse } from '@milena/admin-api';
 import { brokerBackupRpcs } from '@milena/cluster-protocol';
+import { isTieredTopic, type MetadataImage } from '@milena/metadata';
 import { failure, NO_NODE, success } from '@milena/model';
 import type { BackupService } from '@milena/proto/admin/backup';
 import { ReadConsistency } from '@milena/proto/admin/consistency';
@@ -63,10 +64,7 @@ export async function resumeRetention(
   }
   const topics = [...counts.keys()].sort();
   const expired = topics.map((name) => ({ topic: topicName(name), offsetCount: BigInt(counts.get(name) ?? 0) }));
-  const isOffline = [...image.remoteLogs()].some(
-    ({ topicId, partition }) => image.partition(topicId, partition)?.leader === NO_NODE,
-  );
-  if (isOffline && (validateOnly || !deleteExpired))
+  if (hasOfflineTieredPartition(image) && (validateOnly || !deleteExpired))
     return failure(
       'LEADER_NOT_AVAILABLE',
       'A tiered partition has no leader, so what retention would delete is unknown.',
@@ -79,6 +77,16 @@ export async function resumeRetention(
   }
   const resumed = await callBroker(ids.value[0], { validateOnly: false });
   return resumed.ok ? success({ wasPaused: true, expired }) : resumed;
+}
+
+function hasOfflineTieredPartition(image: MetadataImage): boolean {
+  const tiered = [...image.topics()].filter(({ name }) => isTieredTopic(image, name));
+  const partitions = [
+    ...tiered.flatMap((topic) => [...topic.partitions()]),
+    // A remote log can stay after tiering was turned off.
+    ...[...image.remoteLogs()].map(({ topicId, partition }) => image.partition(topicId, partition)),
+  ];
+  return partitions.some((state) => state?.leader === NO_NODE);
 }
 
 /** Handles RebuildManifest. */

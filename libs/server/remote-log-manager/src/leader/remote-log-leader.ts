@@ -230,7 +230,7 @@ export class RemoteLogLeader {
   async countExpiredOffsets(): Promise<Result<number>> {
     const { tiering, log, topicPartition } = this.partition;
     const state = tiering.committed;
-    if (state === undefined) return success(0);
+    if (state === undefined) return tiering.countExpiredLocalOffsets();
     const manifest = await this.#manifests.load(state);
     const page = manifest.ok ? await this.#manifests.loadOldestPage(state) : manifest;
     if (page.ok) return success(this.#startAfter(state, log.config) - this.#startAfter(state, NO_LIMITS));

@@ -323,12 +323,19 @@ export class PartitionTiering {
   applyTotalRetention(now: TimestampMs): Offset {
     const { remoteLog, replica } = this;
     const { log, highWatermark, leaderState } = replica;
-    if (remoteLog === undefined) return highWatermark;
+    const isPaused = replica.settings.tiering !== undefined && this.remoteLogs?.isRetentionPaused === true;
+    if (remoteLog === undefined) return isPaused ? log.logStartOffset : highWatermark;
     if (leaderState === undefined || this.remoteLogs?.mayApplyRetention === false) return log.logStartOffset;
     if (log.logStartOffset >= remoteLog.endOffset) return highWatermark;
     const { retentionMs = Infinity, retentionBytes = Infinity } = log.config;
     if (now - remoteLog.maxTimestamp <= retentionMs && this.backlog.bytes < retentionBytes) return log.logStartOffset;
     return log.deleteRecordsBefore(remoteLog.endOffset).ok ? highWatermark : log.logStartOffset;
+  }
+
+  /** Counts the offsets that total retention would delete from a partition without a remote log, if it applied now. */
+  countExpiredLocalOffsets(): Result<number> {
+    const { log, highWatermark, options } = this.replica;
+    return onDisk(() => success(log.countExpiredOffsets(options.clock.wallMs(), highWatermark)));
   }
 
   /** Applies local retention. A failure is logged, and the next commit or retention check tries again. */

@@ -27,6 +27,8 @@ export interface RemoteLogs {
    * that they see this cluster's store, and while retention is paused.
    */
   readonly mayApplyRetention: boolean;
+  /** Whether a restore or a take-over has paused retention. That also holds for tiered partitions without a remote log. */
+  readonly isRetentionPaused: boolean;
   /**
    * Downloads the first restart point of `state`, which is not empty, at or after `from`, or else the last. It must end
    * within a timeout, and never rejects. Every replica of a broker may call it at the same time, so the implementation

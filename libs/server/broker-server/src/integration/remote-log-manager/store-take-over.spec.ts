@@ -433,6 +433,25 @@ describe('retention after a restore', () => {
       expect(cluster.topicKeys('log').filter((key) => source.topicKeys().includes(key))).toEqual([]);
     },
   );
+
+  it('also spares a tiered topic that has uploaded nothing, and counts its expired records', async () => {
+    const source = new BackupFixture();
+    await source.start(1);
+    await source.backUp(1);
+    const cluster = await source.successor();
+    await cluster.restore({ takeOver: true });
+    const config = { 'remote.storage.enable': 'true', 'remote.log.copy.disable': 'true', 'retention.ms': '20000' };
+    cluster.createTopic([1], {}, config);
+    await cluster.time.advance(100);
+    await cluster.writeSegments('a', 'b');
+    await cluster.time.advance(2 * SETTLE_MS);
+    expect(await cluster.readable(1)).toEqual(['a', 'b']);
+    const expired = await cluster.time.resolve(cluster.manager(1).resumeRetention(true));
+    expect(expired).toEqual({ ok: true, value: new Map([[TOPIC.name, 2]]) });
+    await cluster.resumeRetention();
+    await cluster.time.advance(SETTLE_MS);
+    expect(replicaOn(cluster, 1).log.logStartOffset).toBe(2);
+  });
 });
 
 describe('a restore', () => {

@@ -178,7 +178,7 @@ export type RemoteStorageRecord = Message<"milena.metadata.v1.RemoteStorageRecor
   previousHeartbeat: string;
 
   /**
-   * Whether retention deletes no records of partitions with a remote log, until an operator resumes it.
+   * Whether retention deletes no records of tiered partitions, until an operator resumes it.
    *
    * @generated from field: bool is_retention_paused = 6;
    */
