@@ -233,7 +233,11 @@ export class RemoteLogLeader {
     if (state === undefined) return tiering.countExpiredLocalOffsets();
     const manifest = await this.#manifests.load(state);
     const page = manifest.ok ? await this.#manifests.loadOldestPage(state) : manifest;
-    if (page.ok) return success(this.#startAfter(state, log.config) - this.#startAfter(state, NO_LIMITS));
+    if (page.ok) {
+      const start = this.#startAfter(state, log.config);
+      const local = start < state.endOffset ? success(0) : tiering.countExpiredLocalOffsets();
+      return local.ok ? success(Math.max(local.value, start - this.#startAfter(state, NO_LIMITS))) : local;
+    }
     const advice = isObjectLost(page.error) ? ' Run `milena topic rebuild-manifest` first.' : '';
     return failure(
       'KAFKA_STORAGE_ERROR',

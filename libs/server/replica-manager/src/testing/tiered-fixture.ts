@@ -16,7 +16,7 @@ class ScriptedRemoteLogs implements RemoteLogs {
   readonly lostPoints = new Set<number>();
   readonly brokersWithoutTiering = new Set<number>();
   mayApplyRetention = true;
-  readonly isRetentionPaused = false;
+  isRetentionPaused = false;
   /** How the brokers that start from now on read remote records. */
   reads: RemoteReads | undefined;
   isDown = false;

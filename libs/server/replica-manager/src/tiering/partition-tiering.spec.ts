@@ -25,6 +25,7 @@ describe('a partition that is not tiered', () => {
       0,
     ]);
     expect([tiering.agreesWithRemoteLog, tiering.delaysFetch(0)]).toEqual([true, false]);
+    brokers.store.isRetentionPaused = true;
     await brokers.configure('retention.ms', '1');
     await brokers.applyRetention(1);
     expect([log.logStartOffset, log.isTiered]).toEqual([2, false]);
@@ -296,6 +297,25 @@ describe('retention of a tiered partition', () => {
     await brokers.configure('retention.bytes', '1');
     await brokers.applyRetention(1, 2);
     expect([brokers.offsets(1), brokers.offsets(2)]).toEqual(Array(2).fill([0, 0, 4]));
+  });
+
+  it('without a remote log waits for a pause of retention, but not for the store', async () => {
+    const brokers = new Brokers();
+    await brokers.start(1);
+    brokers.log.append([{ type: 'FeatureLevelRecord', name: REMOTE_STORAGE_FEATURE, featureLevel: 1 }]);
+    brokers.createTopic([1], {}, { 'remote.storage.enable': 'true', 'retention.ms': '1' });
+    await brokers.time.advance(100);
+    const { tiering, log } = replicaOn(brokers, 1);
+    const applied = async () => {
+      await brokers.applyRetention(1);
+      return { start: log.logStartOffset, expired: tiering.countExpiredLocalOffsets() };
+    };
+    Object.assign(brokers.store, { mayApplyRetention: false, isRetentionPaused: true });
+    await brokers.write('a', 'b');
+    await brokers.time.advance(100);
+    expect(await applied()).toEqual({ start: 0, expired: { ok: true, value: 2 } });
+    brokers.store.isRetentionPaused = false;
+    expect(await applied()).toEqual({ start: 2, expired: { ok: true, value: 0 } });
   });
 
   it('on a follower waits for the log start offset of the leader', async () => {

@@ -332,7 +332,7 @@ export class PartitionTiering {
     return log.deleteRecordsBefore(remoteLog.endOffset).ok ? highWatermark : log.logStartOffset;
   }
 
-  /** Counts the offsets that total retention would delete from a partition without a remote log, if it applied now. */
+  /** Counts the offsets that total retention would delete if it applied now, and the remote log retained nothing. */
   countExpiredLocalOffsets(): Result<number> {
     const { log, highWatermark, options } = this.replica;
     return onDisk(() => success(log.countExpiredOffsets(options.clock.wallMs(), highWatermark)));

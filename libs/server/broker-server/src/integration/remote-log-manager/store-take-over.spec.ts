@@ -434,6 +434,20 @@ describe('retention after a restore', () => {
     },
   );
 
+  it('counts the expired records that follow an expired remote log', async () => {
+    const source = await new BackupFixture().startWithTopic([1]);
+    await source.writeSegments('a', 'b');
+    await source.backUp(1);
+    const cluster = await source.successor();
+    await cluster.restore({ takeOver: true });
+    cluster.setTopicConfig({ 'remote.log.copy.disable': 'true', 'retention.ms': '20000' });
+    await cluster.time.advance(100);
+    await cluster.writeSegments('c');
+    await cluster.time.advance(SETTLE_MS);
+    const expired = await cluster.time.resolve(cluster.manager(1).resumeRetention(true));
+    expect(expired).toEqual({ ok: true, value: new Map([[TOPIC.name, 3]]) });
+  });
+
   it('also spares a tiered topic that has uploaded nothing, and counts its expired records', async () => {
     const source = new BackupFixture();
     await source.start(1);
