@@ -144,13 +144,13 @@ describe('a message in parts', () => {
 });
 
 describe('a framed stream', () => {
-  it('asks for file ranges only without TLS', () => {
-    const asks = (socket: Socket) => {
+  it('sends file ranges only without TLS', () => {
+    const sendsRanges = (socket: Socket) => {
       const stream = new FramedStream(socket, { onMessage() {}, onClosed() {} }, 1);
       stream.cancel();
       return stream.sendsFileRanges;
     };
-    const sockets = { plaintext: asks(new Socket()), tls: asks(new TLSSocket(new Socket())) };
+    const sockets = { plaintext: sendsRanges(new Socket()), tls: sendsRanges(new TLSSocket(new Socket())) };
     expect(sockets).toEqual({ plaintext: true, tls: false });
   });
 

@@ -51,7 +51,7 @@ export class CatchUpReads {
     if (read?.result !== undefined) this.#drop(partition, read);
   }
 
-  /** Whether the follower asks again for what it was sent last. It may then have found a wrong CRC. */
+  /** Whether the follower requests again what it was sent last. It may then have found a wrong CRC. */
   isRepeated(partition: Partition, { fetchOffset }: ReplicaFetchPartition): boolean {
     return this.#sentFrom.get(partition) === fetchOffset;
   }

@@ -61,7 +61,7 @@ describe('a follower that catches up', () => {
     expect(await fetch(1, { sendsFileRanges: false })).toMatchObject({ isVerified: true });
   });
 
-  it('gets verified records if it asks for the same ones again, as it does after a wrong CRC', async () => {
+  it('gets verified records if it requests the same ones again, as it does after a wrong CRC', async () => {
     const fetch = await leader();
     const verified = [];
     for (const from of [1, 1, 2]) verified.push((await fetch(from)).isVerified);

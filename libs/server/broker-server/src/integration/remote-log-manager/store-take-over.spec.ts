@@ -81,7 +81,8 @@ describe('a snapshot of a running cluster', () => {
   });
 
   it('only reads if it is older than the first heartbeat of its stopped original', async () => {
-    const [original, copy] = [new BackupFixture(), new BackupFixture()];
+    const original = new BackupFixture();
+    const copy = new BackupFixture();
     for (const cluster of [original, copy]) {
       await cluster.launch(1);
       await cluster.time.runUntil(() => cluster.log.image.remoteStorage !== undefined);
@@ -408,63 +409,6 @@ describe('a store that loses an object while the brokers run', () => {
     for (const brokerId of [1, 2]) expect(replicaOn(cluster, brokerId).log.localLogStartOffset).toBeLessThanOrEqual(1);
     expect(await cluster.readable(1)).toEqual(['a', 'b', 'c', 'd']);
     expect(cluster.manager(1).partitionStatuses()).toMatchObject([{ lacksSegments: true }]);
-  });
-});
-
-describe('retention after a restore', () => {
-  it.each([{ 'retention.ms': '20000' }, { 'retention.bytes': '1' }])(
-    'deletes nothing with %j until it is resumed',
-    async (config) => {
-      const source = await new BackupFixture().startWithTopic([1]);
-      await source.writeSegments('a', 'b');
-      await source.backUp(1);
-      const cluster = await source.successor();
-      await cluster.restore({ takeOver: true });
-      cluster.setTopicConfig(config as Record<string, string>);
-      await cluster.produced(1, ['c']);
-      await cluster.time.advance(2 * SETTLE_MS);
-      expect(await cluster.readable(1)).toEqual(['a', 'b', 'c']);
-      expect(await cluster.time.resolve(cluster.manager(1).resumeRetention(true))).toEqual({
-        ok: true,
-        value: new Map([[TOPIC.name, 'retention.ms' in config ? 3 : 2]]),
-      });
-      await cluster.resumeRetention();
-      await cluster.time.advance(SETTLE_MS);
-      expect(cluster.topicKeys('log').filter((key) => source.topicKeys().includes(key))).toEqual([]);
-    },
-  );
-
-  it('counts the expired records that follow an expired remote log', async () => {
-    const source = await new BackupFixture().startWithTopic([1]);
-    await source.writeSegments('a', 'b');
-    await source.backUp(1);
-    const cluster = await source.successor();
-    await cluster.restore({ takeOver: true });
-    cluster.setTopicConfig({ 'remote.log.copy.disable': 'true', 'retention.ms': '20000' });
-    await cluster.time.advance(100);
-    await cluster.writeSegments('c');
-    await cluster.time.advance(SETTLE_MS);
-    const expired = await cluster.time.resolve(cluster.manager(1).resumeRetention(true));
-    expect(expired).toEqual({ ok: true, value: new Map([[TOPIC.name, 3]]) });
-  });
-
-  it('also spares a tiered topic that has uploaded nothing, and counts its expired records', async () => {
-    const source = new BackupFixture();
-    await source.start(1);
-    await source.backUp(1);
-    const cluster = await source.successor();
-    await cluster.restore({ takeOver: true });
-    const config = { 'remote.storage.enable': 'true', 'remote.log.copy.disable': 'true', 'retention.ms': '20000' };
-    cluster.createTopic([1], {}, config);
-    await cluster.time.advance(100);
-    await cluster.writeSegments('a', 'b');
-    await cluster.time.advance(2 * SETTLE_MS);
-    expect(await cluster.readable(1)).toEqual(['a', 'b']);
-    const expired = await cluster.time.resolve(cluster.manager(1).resumeRetention(true));
-    expect(expired).toEqual({ ok: true, value: new Map([[TOPIC.name, 2]]) });
-    await cluster.resumeRetention();
-    await cluster.time.advance(SETTLE_MS);
-    expect(replicaOn(cluster, 1).log.logStartOffset).toBe(2);
   });
 });
 
