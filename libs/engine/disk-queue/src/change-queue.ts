@@ -20,6 +20,7 @@ import type { Chunk } from './write-buffer';
 const RETRY_MS = 100;
 const NO_LANES: readonly string[] = [];
 const REMOVALS: readonly DiskChange['kind'][] = ['removeFile', 'removeDirectory', 'rename'];
+const CONTENT_CHANGES: readonly DiskChange['kind'][] = ['pwrite', 'truncate'];
 
 export interface ChangeQueueOptions {
   readonly writer: DiskWriter;
@@ -192,10 +193,14 @@ export class ChangeQueue {
     return aside === undefined && this.failure === undefined ? waiting : waiting.filter(isRunnable);
   }
 
-  /** Returns the set-aside changes to the queue. A write to a removed file is dropped, so that its space is not needed. */
+  /**
+   * Returns the set-aside changes to the queue. Those of the content of a removed file are dropped: a write would need space,
+   * and a target with a pool may be unable to open the file again.
+   */
   #resumeSetAside(): void {
     const resumed = [...(this.#setAside?.changes.all ?? []), ...this.#waiting];
-    for (const queued of resumed) if (queued.change.kind === 'pwrite' && queued.node.isRemoved) this.#finish(queued);
+    for (const queued of resumed)
+      if (queued.node.isRemoved && CONTENT_CHANGES.includes(queued.change.kind)) this.#finish(queued);
     this.#waiting = resumed
       .filter(({ isFinished }) => !isFinished)
       .sort((left, right) => left.sequence - right.sequence);

@@ -8,6 +8,7 @@ import {
   type OpenOptions,
   limitOpenFiles,
   applyChange,
+  PooledFile,
   type DiskChange,
   type DiskWriter,
   type FileSlot,
@@ -15,7 +16,7 @@ import {
 } from '@milena/platform';
 import { ChangeQueue, type ChangeQueueOptions } from './change-queue';
 import type { DiskQueue, DiskQueueListener, DiskQueueOptions, QueuedDisk } from './disk-queue';
-import { FileTree, TreeNode } from './file-tree';
+import { FileTree, isWithin, TreeNode } from './file-tree';
 import { QueuedFile, type QueuedFileOwner } from './queued-file';
 import { WriteBuffer } from './write-buffer';
 
@@ -224,6 +225,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
       throw new DiskError(replaced.entries.size > 0 ? 'ENOTEMPTY' : 'EISDIR', to, 'rename');
     if (replaced !== undefined && node.entries !== undefined) throw new DiskError('ENOTDIR', to, 'rename');
     const { parent, name } = this.#tree.placeOf(to, 'rename');
+    if (this.writer.isSameThread) this.#keepUnwrittenOpen(from);
     this.#submitNamed({ kind: 'rename', path: from, to, mayBeGone }, node);
     node.moveTo(parent, name);
   }
@@ -286,6 +288,19 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
     const space = await this.writer.space(this.options.root).catch(asDiskError);
     this.#isMeasuring = false;
     this.#measured = { space, writtenBytes: totalBytes - queuedBytes };
+  }
+
+  /**
+   * A rename overtakes the writes that wait for space. The target's pool would reopen their files by the former path, which
+   * may then be missing or belong to another file.
+   */
+  #keepUnwrittenOpen(renamed: string): void {
+    for (const { change, node } of this.changes.unfinished(this.writer.waitUntilIdle())) {
+      if (node.isRemoved || !isWithin(node.path, renamed)) continue;
+      if (change.kind === 'open') change.options = { ...change.options, onDemand: false };
+      else if (change.kind !== 'close' && 'slot' in change && change.slot.file instanceof PooledFile)
+        change.slot.file.keepOpen();
+    }
   }
 
   #existing(path: string, operation: string): TreeNode {

@@ -9,7 +9,7 @@ export interface FileSlot {
 
 /** One call of a `Disk` or a `DiskFile` that a writer executes. Its kind is the name of the method. */
 export type DiskChange =
-  | { readonly kind: 'open'; readonly slot: FileSlot; readonly path: string; readonly options: OpenOptions }
+  | { readonly kind: 'open'; readonly slot: FileSlot; readonly path: string; options: OpenOptions }
   | DiskWrite
   // With `isSent`, sockets may still refer to the cached bytes after `size`, which must not change under them.
   | { readonly kind: 'truncate'; readonly slot: FileSlot; readonly size: number; readonly isSent?: boolean }
