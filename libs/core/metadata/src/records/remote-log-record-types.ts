@@ -31,7 +31,7 @@ export interface RemoteStorageState {
   readonly generation: number;
   /**
    * Eight hexadecimal digits in the name of each object of this generation; zeros before the first heartbeat. Empty if a
-   * version without heartbeats has written the claim.
+   * version without heartbeats has written the claim, or one without those zeros, and no heartbeat has followed.
    */
   readonly ownerTag: string;
   /** The name of the newest heartbeat object, which may not be written yet; empty before the first. */

@@ -157,7 +157,8 @@ export type RemoteStorageRecord = Message<"milena.metadata.v1.RemoteStorageRecor
 
   /**
    * Eight hexadecimal digits in the name of each object that the cluster has written in this generation; zeros before
-   * the first heartbeat. Empty if a version without heartbeats has written the record.
+   * the first heartbeat. Empty if a version without heartbeats has written the record, or one without those zeros, and no
+   * heartbeat has followed.
    *
    * @generated from field: string owner_tag = 3;
    */
