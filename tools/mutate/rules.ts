@@ -30,7 +30,9 @@ export const SUITES: Suite[] = [
   // The order in which a log directory's changes are executed and reported, and the memory of its writes.
   {
     rules: ['libs/engine/disk-queue/src/{change-queue,set-aside-changes,unwritten-ranges,write-buffer}.ts'],
-    specs: ['libs/engine/disk-queue/src/{change-queue,unwritten-ranges,write-behind-disk,write-buffer}.spec.ts'],
+    specs: [
+      'libs/engine/disk-queue/src/{change-queue,evicted-files,unwritten-ranges,write-behind-disk,write-buffer}.spec.ts',
+    ],
     seeds: [],
   },
   // What a tiered log uploads and deletes, and how it restarts.

@@ -4,7 +4,7 @@ import type { BrokerServer } from '@milena/broker-server';
 import type { ControllerServer } from '@milena/controller-server';
 import type { MetadataImage } from '@milena/metadata';
 import { randomUuid, type TopicPartition } from '@milena/model';
-import { FilePool, limitOpenFiles, type Disk, type DiskLock, type Logger } from '@milena/platform';
+import type { Disk, DiskLock, Logger } from '@milena/platform';
 import { createMemoryDisk, createMemoryNetwork } from '@milena/platform/memory';
 import { claimedDisk, claimDirectory } from '@milena/platform-node/portable';
 import { readMetaProperties } from '@milena/raft-driver';
@@ -25,8 +25,6 @@ import { stderrLogger } from './stderr-logger';
 import { withMovableTime } from './with-movable-time';
 
 const MEMORY_BYTES_MAX = 2 ** 30;
-/** Limit of open files per broker. The file descriptors count against the user's process. */
-const OPEN_FILES_MAX = 200;
 
 /**
  * A controller and its brokers in one thread. Clients connect over sockets; the nodes communicate in memory (decision
@@ -194,10 +192,7 @@ export class Cluster {
   }
 
   #newDisk(): Disk {
-    if (this.#claim !== undefined)
-      return limitOpenFiles(withMovableTime(claimedDisk, this.time), new FilePool(OPEN_FILES_MAX), {
-        canReplaceOpenFiles: process.platform !== 'win32',
-      });
+    if (this.#claim !== undefined) return withMovableTime(claimedDisk, this.time);
     const disk = createMemoryDisk({ clock: this.time });
     // The limit is reported but not enforced: the broker rejects produce requests in time, and writes need not sum all
     // file sizes.

@@ -1,7 +1,15 @@
 import { metadataLogConfig } from '@milena/config';
 import type { ServerConfig } from '@milena/config-schema';
 import type { Uuid } from '@milena/model';
-import { createPauseGrace, noMeter, noTracer, type Disk, type Platform, sameThreadWriter } from '@milena/platform';
+import {
+  createPauseGrace,
+  FilePool,
+  noMeter,
+  noTracer,
+  sameThreadWriter,
+  type Disk,
+  type Platform,
+} from '@milena/platform';
 import { createMemoryStateStores, type MemoryNetwork } from '@milena/platform/memory';
 import { createNodeCompressor, createNodeRandom, PORTABLE_CODECS } from '@milena/platform-node/portable';
 import { createRaftDriver, formatStorage, ownMetaProperties } from '@milena/raft-driver';
@@ -13,6 +21,9 @@ import type { Addresses } from './addresses';
 import type { NodeIncarnation } from './node-incarnation';
 import type { MovableTime } from './movable-time';
 import { stderrLogger } from './stderr-logger';
+
+/** Limit of open log files per node. The file descriptors count against the user's process. */
+const OPEN_FILES_MAX = 200;
 
 /** Node id of the only controller. */
 export const CONTROLLER_ID = 101;
@@ -53,6 +64,7 @@ export interface NodeStart {
  */
 export async function createNodeBase(around: ClusterEnvironment, { nodeId, server, incarnation, disk }: NodeStart) {
   const { options, clusterId, network, trueTime, activity, root } = around;
+  const pool = new FilePool(OPEN_FILES_MAX, { canReplaceOpenFiles: process.platform !== 'win32' });
   const platform: Platform = {
     clock: trueTime,
     timers: { ...incarnation.timers(trueTime), pauseGrace: createPauseGrace(server.number('pause.grace.ms'), noMeter) },
@@ -60,7 +72,7 @@ export async function createNodeBase(around: ClusterEnvironment, { nodeId, serve
     tracer: noTracer,
     meter: noMeter,
     random: createNodeRandom(),
-    diskWriter: sameThreadWriter,
+    diskWriter: (tree, target) => sameThreadWriter(tree, target, options.dataDir === undefined ? undefined : pool),
     stateStores: createMemoryStateStores(),
     compressor: createNodeCompressor(PORTABLE_CODECS),
     logger: stderrLogger(options.log, { node: nodeId }),

@@ -20,7 +20,6 @@ import type { Chunk } from './write-buffer';
 const RETRY_MS = 100;
 const NO_LANES: readonly string[] = [];
 const REMOVALS: readonly DiskChange['kind'][] = ['removeFile', 'removeDirectory', 'rename'];
-const CONTENT_CHANGES: readonly DiskChange['kind'][] = ['pwrite', 'truncate'];
 
 export interface ChangeQueueOptions {
   readonly writer: DiskWriter;
@@ -193,14 +192,10 @@ export class ChangeQueue {
     return aside === undefined && this.failure === undefined ? waiting : waiting.filter(isRunnable);
   }
 
-  /**
-   * Returns the set-aside changes to the queue. Those of the content of a removed file are dropped: a write would need space,
-   * and a target with a pool may be unable to open the file again.
-   */
+  /** Returns the set-aside changes to the queue. The writes of a removed file are dropped, because they would need space. */
   #resumeSetAside(): void {
     const resumed = [...(this.#setAside?.changes.all ?? []), ...this.#waiting];
-    for (const queued of resumed)
-      if (queued.node.isRemoved && CONTENT_CHANGES.includes(queued.change.kind)) this.#finish(queued);
+    for (const queued of resumed) if (queued.node.isRemoved && queued.change.kind === 'pwrite') this.#finish(queued);
     this.#waiting = resumed
       .filter(({ isFinished }) => !isFinished)
       .sort((left, right) => left.sequence - right.sequence);

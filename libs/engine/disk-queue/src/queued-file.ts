@@ -25,7 +25,6 @@ export interface QueuedFileOwner {
   readonly isStarted: boolean;
   /** Queues a change, or executes it during the startup. Throws DiskError. */
   submit(change: DiskChange, node: TreeNode): void;
-  readonly open: Disk['open'];
   /** Runs a sync when it is its turn. */
   runSync(sync: () => Promise<void>): Promise<void>;
   blocked(path: string): void;
@@ -141,24 +140,10 @@ export class QueuedFile implements DiskFile {
     this.#check('fdatasync');
     const { changes } = this.owner;
     const earlierError = this.node.syncError;
-    try {
-      await this.#inFlight(async () => {
-        await changes.barrier((aside) => aside.firstOf(this.node));
-        await this.owner.runSync(() => this.#sync(earlierError));
-      });
-    } catch (error) {
-      if (!this.#hasMoved(error)) throw error;
-      if (this.node.isRemoved) return;
-      const moved = this.owner.open(this.node.path, { readOnly: this.isReadOnly });
-      await moved.fdatasync().finally(() => moved.close());
-    }
-  }
-
-  /** Whether the target's pool has failed to reopen the file because it was renamed or removed while its sync waited. */
-  #hasMoved(error: unknown): boolean {
-    const { node, slot } = this;
-    const isMissing = slot.file !== undefined && error instanceof DiskError && error.code === 'ENOENT';
-    return isMissing && (node.isRemoved || node.path !== this.path);
+    await this.#inFlight(async () => {
+      await changes.barrier((aside) => aside.firstOf(this.node));
+      await this.owner.runSync(() => this.#sync(earlierError));
+    });
   }
 
   /** A sync that has waited in the queue must not repeat one that has failed meanwhile: Linux would let it succeed. */
@@ -168,7 +153,7 @@ export class QueuedFile implements DiskFile {
     try {
       await this.#opened().fdatasync();
     } catch (error) {
-      if (error instanceof DiskError && !this.#hasMoved(error)) node.syncError = error;
+      if (error instanceof DiskError) node.syncError = error;
       throw error;
     }
   }

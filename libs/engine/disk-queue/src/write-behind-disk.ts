@@ -8,7 +8,6 @@ import {
   type OpenOptions,
   limitOpenFiles,
   applyChange,
-  PooledFile,
   type DiskChange,
   type DiskWriter,
   type FileSlot,
@@ -16,7 +15,7 @@ import {
 } from '@milena/platform';
 import { ChangeQueue, type ChangeQueueOptions } from './change-queue';
 import type { DiskQueue, DiskQueueListener, DiskQueueOptions, QueuedDisk } from './disk-queue';
-import { FileTree, isWithin, TreeNode } from './file-tree';
+import { FileTree, TreeNode } from './file-tree';
 import { QueuedFile, type QueuedFileOwner } from './queued-file';
 import { WriteBuffer } from './write-buffer';
 
@@ -39,6 +38,7 @@ export function openDiskQueue(
   const writer = diskWriter(root, target);
   const bufferBytes = Math.min(wanted, writer.bufferBytesMax ?? Infinity);
   const queue = new WriteBehindDisk({ writer, clock, timers, logger, root, bufferBytes, pageCache });
+  // Behind the queue, the pool would reopen a file by a path that a rename has changed since its write was queued.
   const disk = writer.pool === undefined ? queue : limitOpenFiles(queue, writer.pool);
   return { disk: writer.intercept?.(disk, queue) ?? disk, queue };
 }
@@ -161,7 +161,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
 
   // The disk.
 
-  open(path: string, { create = false, readOnly = false, onDemand = false }: OpenOptions = {}): DiskFile {
+  open(path: string, { create = false, readOnly = false }: OpenOptions = {}): DiskFile {
     const found = this.#tree.find(path);
     if (found?.loadError !== undefined) throw found.loadError;
     if (found?.entries !== undefined) throw new DiskError('EISDIR', path, 'open');
@@ -170,7 +170,7 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
     const node = found ?? new TreeNode(name, undefined);
     const slot: FileSlot = { path, file: undefined };
     // A file that an operator has copied here since the startup is not in the tree, and must not be overwritten.
-    const options = found === undefined ? { create, exclusive: true, readOnly, onDemand } : { readOnly, onDemand };
+    const options = found === undefined ? { create, exclusive: true, readOnly } : { readOnly };
     this.#submitNamed({ kind: 'open', slot, path, options }, node);
     if (found === undefined) {
       node.modifiedMs = this.clock.wallMs();
@@ -225,7 +225,6 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
       throw new DiskError(replaced.entries.size > 0 ? 'ENOTEMPTY' : 'EISDIR', to, 'rename');
     if (replaced !== undefined && node.entries !== undefined) throw new DiskError('ENOTDIR', to, 'rename');
     const { parent, name } = this.#tree.placeOf(to, 'rename');
-    if (this.writer.isSameThread) this.#keepUnwrittenOpen(from);
     this.#submitNamed({ kind: 'rename', path: from, to, mayBeGone }, node);
     node.moveTo(parent, name);
   }
@@ -288,19 +287,6 @@ class WriteBehindDisk implements Disk, DiskQueue, QueuedFileOwner {
     const space = await this.writer.space(this.options.root).catch(asDiskError);
     this.#isMeasuring = false;
     this.#measured = { space, writtenBytes: totalBytes - queuedBytes };
-  }
-
-  /**
-   * A rename overtakes the writes that wait for space. The target's pool would reopen their files by the former path, which
-   * may then be missing or belong to another file.
-   */
-  #keepUnwrittenOpen(renamed: string): void {
-    for (const { change, node } of this.changes.unfinished(this.writer.waitUntilIdle())) {
-      if (node.isRemoved || !isWithin(node.path, renamed)) continue;
-      if (change.kind === 'open') change.options = { ...change.options, onDemand: false };
-      else if (change.kind !== 'close' && 'slot' in change && change.slot.file instanceof PooledFile)
-        change.slot.file.keepOpen();
-    }
   }
 
   #existing(path: string, operation: string): TreeNode {

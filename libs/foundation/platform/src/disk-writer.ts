@@ -9,7 +9,7 @@ export interface FileSlot {
 
 /** One call of a `Disk` or a `DiskFile` that a writer executes. Its kind is the name of the method. */
 export type DiskChange =
-  | { readonly kind: 'open'; readonly slot: FileSlot; readonly path: string; options: OpenOptions }
+  | { readonly kind: 'open'; readonly slot: FileSlot; readonly path: string; readonly options: OpenOptions }
   | DiskWrite
   // With `isSent`, sockets may still refer to the cached bytes after `size`, which must not change under them.
   | { readonly kind: 'truncate'; readonly slot: FileSlot; readonly size: number; readonly isSent?: boolean }
@@ -74,7 +74,7 @@ export interface DiskPlatform {
 export interface DiskWriter {
   /** The disk that the writer changes. Its files serve the reads and syncs. */
   readonly target: Disk;
-  /** The descriptors that the files opened `onDemand` share with those of the whole process. Undefined if `target` has a pool. */
+  /** The descriptors that the files opened `onDemand` share with those of the whole process. Undefined if there is no limit. */
   readonly pool: FilePool | undefined;
   /** Whether the event loop executes the changes. It then waits for the disk anyway, so the queue caches nothing for it. */
   readonly isSameThread: boolean;

@@ -28,7 +28,11 @@ export class FilePool {
   readonly #unsettled = new Set<PoolMember>();
   #settling = 0;
 
-  constructor(private readonly openMax: number) {}
+  /** `canReplaceOpenFiles` is false on Windows, which denies a rename over an open file. */
+  constructor(
+    private readonly openMax: number,
+    private readonly system: { readonly canReplaceOpenFiles: boolean } = { canReplaceOpenFiles: true },
+  ) {}
 
   /** Opens a descriptor for the file, evicting other files first if the pool is full. */
   admit(file: PoolMember, open: () => DiskFile): DiskFile {
@@ -53,8 +57,9 @@ export class FilePool {
     return count > 0;
   }
 
-  /** Closes the descriptors of a file that is about to be replaced, so its unsynced writes do not matter. */
+  /** If the system needs it, closes the descriptors of a file that is about to be replaced. Its unsynced writes do not matter. */
   releaseReplaced(path: string): void {
+    if (this.system.canReplaceOpenFiles) return;
     for (const file of this.#open) {
       if (file.path !== path) continue;
       this.#open.delete(file);

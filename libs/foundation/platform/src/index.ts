@@ -12,7 +12,6 @@ export { FilePool } from './file-pool';
 export type { CachedFile } from './cached-file';
 export type { PageCache } from './page-cache';
 export { limitOpenFiles } from './limit-open-files';
-export { PooledFile } from './pooled-file';
 export {
   applyChange,
   HELD_WRITE_BYTES_MAX,

@@ -5,9 +5,8 @@ import { PooledFile } from './pooled-file';
 /**
  * Wraps a disk so that all files opened `onDemand` share the descriptors of `pool`. If another call fails because
  * the process is out of descriptors, the pool closes some and the call is retried.
- * @param options Without `canReplaceOpenFiles`, as on Windows, a rename first closes the pool's descriptors of its target.
  */
-export function limitOpenFiles(disk: Disk, pool: FilePool, { canReplaceOpenFiles = true } = {}): Disk {
+export function limitOpenFiles(disk: Disk, pool: FilePool): Disk {
   const isOutOfDescriptors = (error: unknown): boolean =>
     error instanceof DiskError && error.isOutOfDescriptors && pool.shrink();
   const withFreeDescriptor = <T>(call: () => T): T => {
@@ -32,7 +31,7 @@ export function limitOpenFiles(disk: Disk, pool: FilePool, { canReplaceOpenFiles
     space: (path) => disk.space(path),
     makeDirectory: (path) => disk.makeDirectory(path),
     rename(from, to, options) {
-      if (!canReplaceOpenFiles) pool.releaseReplaced(to);
+      pool.releaseReplaced(to);
       disk.rename(from, to, options);
     },
     modifiedMs: (path) => disk.modifiedMs(path),

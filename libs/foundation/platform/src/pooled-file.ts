@@ -95,12 +95,6 @@ export class PooledFile implements DiskFile, PoolMember {
     this.#file = undefined;
   }
 
-  /** Takes the file out of the pool, so that it stays open until `close`. Throws DiskError. */
-  keepOpen(): void {
-    this.#opened();
-    this.pool.forget(this);
-  }
-
   release(): boolean {
     this.#file?.close();
     this.#file = undefined;

@@ -1,12 +1,13 @@
 import { DiskError, type Disk } from './disk';
 import { applyChange, type DiskWriter, type FileStatus } from './disk-writer';
+import type { FilePool } from './file-pool';
 
 /** A `DiskPlatform.diskWriter` that executes each change at once, for a process or a disk that needs no thread. */
-export function sameThreadWriter(_root: string, target: Disk): DiskWriter {
+export function sameThreadWriter(_root: string, target: Disk, pool?: FilePool): DiskWriter {
   let count = 0;
   return {
     target,
-    pool: undefined,
+    pool,
     isSameThread: true,
     intercept: undefined,
     onBlockingRead: undefined,

@@ -49,8 +49,8 @@ export class ProcessWriters {
   }
 
   /** Implements `Platform.diskWriter`. */
-  readonly diskWriter = (root: string, pooled: Disk): DiskWriter => {
-    const { world, host, settings, disk, clock } = this.options;
+  readonly diskWriter = (root: string): DiskWriter => {
+    const { world, host, settings, disk, target, pool, clock } = this.options;
     const expected = new ExpectedFiles(disk, root, clock, (path) =>
       world.report(EXECUTED, `${host}: a sync of ${path} has overtaken its writes`),
     );
@@ -65,7 +65,7 @@ export class ProcessWriters {
     };
     const writer =
       settings === undefined
-        ? { ...sameThreadWriter(root, pooled), stat: (path: string) => disk.stat(path) }
+        ? { ...sameThreadWriter(root, target, pool), stat: (path: string) => disk.stat(path) }
         : this.#createWriter(settings, onBatch);
     return {
       ...writer,

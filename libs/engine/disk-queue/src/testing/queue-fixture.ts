@@ -28,7 +28,7 @@ export function setUp({ bufferBytes = 1024, seed = 1, executor = 'thread', prepa
   target.makeDirectory(ROOT);
   prepare?.(target);
   const thread = { disk: target, pool: new FilePool(2), timers, random: createSeededRandom(seed), latencyMs: () => 1 };
-  const writer = executor === 'thread' ? createMemoryDiskWriter(thread) : sameThreadWriter(ROOT, target);
+  const writer = executor === 'thread' ? createMemoryDiskWriter(thread) : sameThreadWriter(ROOT, target, thread.pool);
   const warnings: unknown[] = [];
   const logger = { ...silentLogger, warn: (_: string, fields?: object) => void warnings.push(fields) };
   const ports = { disk: target, diskWriter: () => ({ ...writer, ...wrap?.(writer) }), clock, timers, logger };

@@ -1,5 +1,5 @@
 import { materializeBytes } from '@milena/bytes';
-import { FilePool, limitOpenFiles, type Compressor, type Disk } from '@milena/platform';
+import { FilePool, type Compressor, type Disk } from '@milena/platform';
 import { createMemoryDisk, memoryCompressor, type MemoryDisk, createVirtualTime } from '@milena/platform/testing';
 import { BATCH_HEADER_BYTES, batchesOf } from '@milena/record-batch';
 import { compact, recordsOf, TableWriter } from '../testing/keyed-log';
@@ -40,7 +40,7 @@ const offsetsOf = async (log: PartitionLog): Promise<readonly number[]> =>
 
 describe('a log during compaction', () => {
   it('lets a pending read finish even after two compactions', async () => {
-    const log = open(undefined, { config: SEGMENTS, disk: limitOpenFiles(createMemoryDisk(), new FilePool(1)) });
+    const log = open(undefined, { config: SEGMENTS, pool: new FilePool(1) });
     const writer = new TableWriter();
     await update(log, 20, 'a', writer);
     const ranges = [];
@@ -108,7 +108,8 @@ describe('a log during compaction', () => {
       // With a limit of one open file, files are constantly reopened under their original names.
       const log = open(disk, {
         config: SEGMENTS,
-        disk: limitOpenFiles(watchReads(disk, { during: () => turn() }), new FilePool(1)),
+        disk: watchReads(disk, { during: () => turn() }),
+        pool: new FilePool(1),
       });
       const other = open(otherDisk, { config: SEGMENTS });
       for (const each of [log, other]) await update(each, 12, 'a', new TableWriter(), true);

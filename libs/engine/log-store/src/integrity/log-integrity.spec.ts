@@ -1,5 +1,5 @@
 import { producerId } from '@milena/model';
-import { DiskError, FilePool, limitOpenFiles, silentLogger, type Disk, type DiskFile } from '@milena/platform';
+import { DiskError, FilePool, silentLogger, type Disk, type DiskFile } from '@milena/platform';
 import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
 import type { PartitionLog } from '../log/partition-log';
 import { compact, later, recordsOf, TableWriter, type Row } from '../testing/keyed-log';
@@ -76,8 +76,8 @@ describe('LogIntegrity', () => {
   it('repairs a segment on a disk that cannot replace an open file', async () => {
     const { disk, log: first } = replica();
     await first.close();
-    const limited = limitOpenFiles(withoutReplacingOpenFiles(disk), new FilePool(100), { canReplaceOpenFiles: false });
-    const victim = { disk, log: open(disk, { config: SMALL, logger: silentLogger, disk: limited }) };
+    const pool = new FilePool(100, { canReplaceOpenFiles: false });
+    const victim = { disk, log: open(disk, { config: SMALL, disk: withoutReplacingOpenFiles(disk), pool }) };
     const intact = replica();
     flip(victim, 70);
     await repair(victim, [intact]);

@@ -1,5 +1,5 @@
 import { openDiskQueue } from '@milena/disk-queue';
-import { sameThreadWriter } from '@milena/platform';
+import { sameThreadWriter, type FilePool } from '@milena/platform';
 import { createVirtualTime } from '@milena/platform/testing';
 import { parentDirectory } from '../checkpoints/small-file';
 import { openPartitionLog } from '../log/open-partition-log';
@@ -8,7 +8,7 @@ import type { PartitionLogOptions } from '../base/log-options';
 
 /** Opens a log as its owner does: recovery runs on a new queue, which then starts. The same thread executes its changes. */
 export function openQueuedLog(
-  options: Omit<PartitionLogOptions, 'queue'>,
+  { pool, ...options }: Omit<PartitionLogOptions, 'queue'> & { readonly pool?: FilePool },
   openLog: (queued: PartitionLogOptions) => PartitionLog = openPartitionLog,
 ): PartitionLog {
   const { disk, dir, clock, logger, timers = createVirtualTime().timers } = options;
@@ -17,7 +17,7 @@ export function openQueuedLog(
     disk.makeDirectory(root);
     void disk.fsyncDirectory(parentDirectory(root));
   }
-  const ports = { disk, diskWriter: sameThreadWriter, clock, timers, logger };
+  const ports = { disk, diskWriter: () => sameThreadWriter(root, disk, pool), clock, timers, logger };
   const queued = openDiskQueue(ports, { root, pageCache: undefined, bufferBytes: 1024 * 1024 });
   const log = openLog({ ...options, ...queued });
   queued.queue.start();

@@ -8,7 +8,15 @@ import {
   type TimestampMs,
   type Uuid,
 } from '@milena/model';
-import { noMeter, silentLogger, type Clock, type DiskFile, sameThreadWriter, type Disk } from '@milena/platform';
+import {
+  noMeter,
+  sameThreadWriter,
+  silentLogger,
+  type Clock,
+  type Disk,
+  type DiskFile,
+  type FilePool,
+} from '@milena/platform';
 import {
   createMemoryDisk,
   createSeededRandom,
@@ -76,7 +84,7 @@ export function valueOf<T>(result: Result<T>): T {
 /** Opens the log under test, behind a started queue unless `overrides` has one. The default is an unclean shutdown with recovery point 0. */
 export function open(
   disk: MemoryDisk = createMemoryDisk({ clock: stillClock }),
-  overrides: Partial<PartitionLogOptions> = {},
+  overrides: Partial<PartitionLogOptions> & { readonly pool?: FilePool } = {},
 ): PartitionLog {
   const { queue } = overrides;
   const options = {
