@@ -8,13 +8,14 @@ import {
   FilePool,
   noMeter,
   noTracer,
+  sameThreadWriter,
+  type ChannelStream,
   type Connector,
   type Meter,
   type PageCache,
   type Platform,
   type TraceContext,
   type Tracer,
-  sameThreadWriter,
 } from '@milena/platform';
 import {
   createMemoryDisk,
@@ -67,6 +68,8 @@ export interface ClusterFixtureOptions {
   readonly config?: Readonly<Record<string, string>>;
   /** Wraps the connector of each broker, to observe its calls. */
   readonly wrapConnector?: (connector: Connector) => Connector;
+  /** Wraps the streams that each broker serves, to give them the members of another transport. */
+  readonly wrapStream?: (stream: ChannelStream) => ChannelStream;
   readonly staysWithoutLogs?: boolean;
   readonly limits?: Partial<BrokerLimits>;
   /** `broker.rack` by broker id. */
@@ -214,7 +217,11 @@ export class ClusterFixture<Server extends FixtureServer = FixtureServer> {
       controllerChannel: this.controller.channel(),
       lifecycleChannel: this.controller.channel(),
       connector: this.options.wrapConnector?.(process.connector) ?? process.connector,
-      serviceHost: host,
+      serviceHost: {
+        unary: (method, handler) => host.unary(method, handler),
+        stream: (method, accept) =>
+          host.stream(method, (stream, context) => accept(this.options.wrapStream?.(stream) ?? stream, context)),
+      },
       ...opened,
       ...this.#openStores(id, platform),
       stateDir: this.#directories[0] ?? DATA,
