@@ -33,8 +33,9 @@ class FakeFile implements LazyBytes, FileRange {
     }
   }
 
-  read(target: Buffer, position: number): void {
+  read(target: Buffer, position: number): boolean {
     this.content.copy(target, 0, position);
+    return true;
   }
 
   availableBytes(position: number): number {

@@ -16,9 +16,10 @@ class LateText implements LazyBytes {
 
   constructor(readonly length: number) {}
 
-  read(target: Buffer, position: number): void {
+  read(target: Buffer, position: number): boolean {
     this.readBytes += target.length;
     for (let at = 0; at < target.length; at += 1) target[at] = 97 + ((position + at) % 23);
+    return true;
   }
 
   get text(): string {
@@ -59,6 +60,21 @@ class TextOnDisk extends LateText {
     const error = await new Promise<Error | undefined>((resolve) => (this.finishLoad = resolve));
     if (error !== undefined) throw error;
     this.#loadedUpTo = position + 1000;
+  }
+}
+
+/** Text that claims to be available, but can be read only once after each `load`. */
+class EvictedText extends LateText {
+  #isLoaded = false;
+
+  override read(target: Buffer, position: number): boolean {
+    const wasLoaded = this.#isLoaded;
+    this.#isLoaded = false;
+    return wasLoaded && super.read(target, position);
+  }
+
+  override async load(): Promise<void> {
+    this.#isLoaded = true;
   }
 }
 
@@ -173,6 +189,15 @@ describe('the response writer', () => {
     do await turn();
     while (peer.takeNext());
     expect(peer.responses()).toEqual([slow.text, 'next']);
+  });
+
+  it('loads the bytes that were evicted after they were found available', async () => {
+    const { buffers, events, peer, output } = fixture();
+    output.send([Buffer.from('<'), new EvictedText(MIB), Buffer.from('>')]);
+    do await turn();
+    while (peer.takeNext());
+    expect(peer.responses()).toEqual([`<${new LateText(MIB).text}>`]);
+    expect({ broken: events.broken, lentBytes: buffers.lentBytes }).toEqual({ broken: [], lentBytes: 0 });
   });
 
   it('reports a part that cannot be loaded, and sends nothing after it', async () => {

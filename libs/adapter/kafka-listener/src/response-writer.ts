@@ -157,23 +157,29 @@ export class ResponseWriter {
     const first = this.#waiting[0];
     if (this.#sentOfFirst === 0 && isLazy(first) && isSentUncopied(first, bytesMax)) return this.#borrow(first);
     const length = this.#availableBytes(bytesMax);
-    if (length === 0) {
-      void this.#loadFirst();
-      return undefined;
-    }
-    this.#isSocketFull = false;
-    this.#writtenBytes += length;
-    const buffer = this.#buffers.lend(length);
-    this.#inFlight = { release: () => this.#buffers.recycle(buffer) };
-    const piece = buffer.subarray(0, length);
     try {
-      this.#fill(piece);
+      const piece = length === 0 ? undefined : this.#copy(length);
+      if (piece === undefined) void this.#loadFirst();
       return piece;
     } catch (error) {
       this.abandon();
       this.#events.onReadFailed(error);
       return undefined;
     }
+  }
+
+  /** Copies up to `length` available bytes into a chunk. Returns undefined if the first ones need a load after all. */
+  #copy(length: number): Buffer | undefined {
+    const buffer = this.#buffers.lend(length);
+    this.#inFlight = { release: () => this.#buffers.recycle(buffer) };
+    const filled = this.#fill(buffer.subarray(0, length));
+    if (filled === 0) {
+      this.#release();
+      return undefined;
+    }
+    this.#isSocketFull = false;
+    this.#writtenBytes += filled;
+    return buffer.subarray(0, filled);
   }
 
   #borrow(first: LazyBytes): Buffer {
@@ -222,18 +228,21 @@ export class ResponseWriter {
     this.flush();
   }
 
-  #fill(piece: Buffer): void {
-    for (let at = 0; at < piece.length;) {
+  /** Returns the number of bytes copied. */
+  #fill(piece: Buffer): number {
+    let at = 0;
+    while (at < piece.length) {
       const first = this.#waiting[0];
       invariant(first !== undefined, 'the queued parts contain as many bytes as were counted');
       const from = this.#sentOfFirst;
       const count = Math.min(first.length - from, piece.length - at);
       if (Buffer.isBuffer(first)) first.copy(piece, at, from, from + count);
-      else first.read(piece.subarray(at, at + count), from);
+      else if (!first.read(piece.subarray(at, at + count), from)) break;
       at += count;
       this.#advance(first, count);
     }
-    this.#waitingBytes -= piece.length;
+    this.#waitingBytes -= at;
+    return at;
   }
 
   #advance(first: Buffer | LazyBytes, bytes: number): void {

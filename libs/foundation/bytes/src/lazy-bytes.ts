@@ -1,8 +1,11 @@
 /** Bytes of known length that are read only when needed, such as records that are still in the log. */
 export interface LazyBytes {
   readonly length: number;
-  /** Fills `target` with the bytes from `position` on. Throws if they no longer exist or cannot be read. */
-  read(target: Buffer, position: number): void;
+  /**
+   * Fills `target` with the available bytes from `position` on. Returns false if they need a `load` after all, because the
+   * kernel may evict a page at any time. Throws if they no longer exist or cannot be read.
+   */
+  read(target: Buffer, position: number): boolean;
   /** How many bytes from `position` on `read` can provide without waiting for a disk. */
   availableBytes(position: number): number;
   /** Makes some bytes from `position` on available, off the event loop. Rejects if they cannot be read. */
@@ -37,7 +40,7 @@ export interface LentBytes {
 export function materializeBytes(bytes: Buffer | LazyBytes): Buffer {
   if (Buffer.isBuffer(bytes)) return bytes;
   const read = Buffer.allocUnsafe(bytes.length);
-  bytes.read(read, 0);
+  if (!bytes.read(read, 0)) throw new Error('the bytes are not available');
   return read;
 }
 
@@ -47,9 +50,8 @@ export async function loadBytes(bytes: Buffer | LazyBytes): Promise<Buffer> {
   const loaded = Buffer.allocUnsafe(bytes.length);
   for (let at = 0; at < loaded.length;) {
     const count = bytes.availableBytes(at);
-    if (count === 0) await bytes.load(at);
-    else bytes.read(loaded.subarray(at, at + count), at);
-    at += count;
+    if (count > 0 && bytes.read(loaded.subarray(at, at + count), at)) at += count;
+    else await bytes.load(at);
   }
   return loaded;
 }

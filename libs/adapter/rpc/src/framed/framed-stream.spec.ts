@@ -73,7 +73,7 @@ function lazy(bytes: Buffer, unreadableFrom = Infinity): LazyBytes {
     isInMemory: false,
     fileRange: undefined,
     availableBytes: (position) => loadedEnd - position,
-    read: (target, position) => void bytes.copy(target, 0, position),
+    read: (target, position) => bytes.copy(target, 0, position) > 0,
     load(position) {
       loadedEnd = Math.min(bytes.length, position + 100_000);
       return position < unreadableFrom ? Promise.resolve() : Promise.reject(new Error('EIO'));
@@ -99,6 +99,20 @@ describe('a message in parts', () => {
     stream.send(Buffer.alloc(0));
     expect(await closed).toBeUndefined();
     expect(messages.map(String)).toEqual([`head${String(content)}head`, 'next']);
+  });
+
+  it('loads the bytes that were evicted after they were found available', async () => {
+    const part = lazy(content);
+    const evicted: LazyBytes = {
+      ...part,
+      availableBytes: (at) => Math.min(100_000, content.length - at),
+      read: (target, at) => part.availableBytes(at) >= target.length && part.read(target, at),
+    };
+    const { endpoint } = await serve((stream) => stream.sendParts!([evicted]));
+    const { stream, messages } = call(endpoint);
+    stream.send(Buffer.alloc(0));
+    await waitUntil(() => messages.length === 1);
+    expect(messages[0]!.equals(content)).toBe(true);
   });
 
   it('comes from its file range, also if that is more than the socket takes at once', async () => {

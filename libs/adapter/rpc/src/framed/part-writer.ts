@@ -63,9 +63,9 @@ export class PartWriter {
       buffer ??= Buffer.allocUnsafeSlow(PIECE_BYTES);
       const bytesMax = sent === undefined ? PIECE_BYTES : PROBE_BYTES;
       const piece = buffer.subarray(0, Math.min(part.availableBytes(position), bytesMax));
-      if (piece.length > 0) part.read(piece, position);
-      await (piece.length > 0 ? this.#write(piece) : this.#load(part, position));
-      position += piece.length;
+      const isRead = piece.length > 0 && part.read(piece, position);
+      await (isRead ? this.#write(piece) : this.#load(part, position));
+      if (isRead) position += piece.length;
     }
   }
 

@@ -199,6 +199,14 @@ describe('a fetch of cached records before the tail', () => {
     await expect(loadBytes(records)).rejects.toThrow('EBADMSG');
   });
 
+  it('loads records that the kernel has evicted since it reported them as cached', async () => {
+    const { cache, lazyFrom } = await fixture();
+    const records = await lazyFrom(10);
+    const expected = await loadBytes(records);
+    cache.peek = () => false;
+    expect(await loadBytes(records)).toEqual(expected);
+  });
+
   it('does not send from a file while the writer may hold its lock, and copies the records instead', async () => {
     const { disk, lazyFrom, append, pass } = await fixture();
     const records = await lazyFrom(10);

@@ -57,28 +57,28 @@ export class LazyRecords implements LazyBytes, FileRange {
     const { tail, file, generation } = this.view.segment;
     const at = this.#start.position + position;
     this.#checked = trustTime(this.log);
+    const loadedBytes = this.#loadedBytesFrom(position);
+    if (loadedBytes > 0) return Math.min(loadedBytes, this.length - position);
     const isInTail = at >= (tail.start?.position ?? Infinity) && this.#checked.nowMs < this.#recentUntilMs;
     // The file of a stale segment may be closed. `read` reports that.
     if (isInTail && (generation !== this.#generation || at >= file.cachedFrom())) return this.length - position;
-    const loadedBytes = this.#loadedBytesFrom(position);
-    if (loadedBytes > 0) return Math.min(loadedBytes, this.length - position);
     const length = Math.min(CHECKED_BYTES, this.length - position);
     return this.#cachedFile(position, length)?.isBusy === false ? length : 0;
   }
 
-  read(target: Buffer, position: number): void {
+  read(target: Buffer, position: number): boolean {
     const loadedBytes = this.#loadedBytesFrom(position);
     const held = this.#loaded;
     if (held?.content !== undefined && loadedBytes > 0 && loadedBytes >= target.length) {
       held.content.copy(target, 0, held.content.length - loadedBytes);
       if (loadedBytes === target.length) this.log.reads.buffers.release(held);
-      return;
+      return true;
     }
     this.#checkCurrent();
     const at = this.#start.position + position;
     const wasInTail = this.#recentUntilMs > -Infinity;
-    if (wasInTail && this.view.segment.file.peek(target, at) === target.length) return;
-    if (this.#cachedFile(position, target.length)?.peek(target, at) !== true) throw this.#stale();
+    if (wasInTail && this.view.segment.file.peek(target, at) === target.length) return true;
+    return this.#cachedFile(position, target.length)?.peek(target, at) === true;
   }
 
   get fileRange(): FileRange | undefined {

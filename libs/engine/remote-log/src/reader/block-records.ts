@@ -45,8 +45,9 @@ export class BlockRecords implements LazyBytes {
     return this.availableBytes(0) === this.length;
   }
 
-  read(target: Buffer, position: number): void {
+  read(target: Buffer, position: number): boolean {
     this.#take(position, target.length).copy(target);
+    return true;
   }
 
   lend(): LentBytes {
