@@ -510,6 +510,21 @@ describe('log directory', () => {
     expect(disk.exists('/data/.kafka_cleanshutdown')).toBe(true);
   });
 
+  it('logs a checkpoint that keeps failing once', async () => {
+    const disk = createMemoryDisk();
+    const time = createVirtualTime();
+    const errors: string[] = [];
+    const directory = await openDirectory(disk, time, {
+      logger: { ...silentLogger, error: (text) => errors.push(text) },
+    });
+    disk.setCapacity(0);
+    for (let count = 0; count < 5; count += 1) {
+      directory.checkpointSoon();
+      await time.advance(1_000);
+    }
+    expect(errors).toEqual(['failed to write checkpoint files; retrying at the next checkpoint']);
+  });
+
   it('treats a corrupt checkpoint as empty', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();

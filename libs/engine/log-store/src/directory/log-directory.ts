@@ -494,7 +494,9 @@ export class LogDirectory {
     try {
       await this.checkpoint();
     } catch (error) {
-      logger.error('failed to write checkpoint files; retrying at the next checkpoint', { path, error });
+      // Each deleted partition requests a checkpoint every second until one succeeds.
+      if (this.#checkpointer.lastError !== String(error))
+        logger.error('failed to write checkpoint files; retrying at the next checkpoint', { path, error });
       this.#checkpointer.fail(String(error));
     }
   }

@@ -149,12 +149,11 @@ export class DiskSpaceMonitor {
     }
   }
 
-  #setFull(isFull: boolean, facts: { readonly error?: DiskError } = {}): void {
+  #setFull(isFull: boolean, facts: DiskSpace | { readonly error: DiskError } = this.#space): void {
     if (isFull === this.#isFull) return;
     this.#isFull = isFull;
     const { logger, path } = this.options;
-    const { freeBytes, totalBytes } = this.#space;
-    const found = { path, freeBytes, totalBytes, reserveBytes: this.reserveBytes, ...facts };
+    const found = { path, ...facts, reserveBytes: this.reserveBytes };
     if (isFull) logger.error('disk is full, rejecting produce requests until space is freed', found);
     else logger.info('disk has free space again, accepting produce requests', found);
   }
