@@ -1,3 +1,4 @@
+import { freeBuffer, LARGE_BYTES } from '@milena/bytes';
 import { BrokerPeers, isServerConfigChanged, serverConfigLayers, type BrokerConfig } from '@milena/broker-lifecycle';
 import { readRangeRpc, type Plain } from '@milena/cluster-protocol';
 import { layeredServerConfig, withoutDynamicConfigs, type EffectiveServerConfig } from '@milena/config-schema';
@@ -178,7 +179,9 @@ export class LogScrubber implements BrokerModule {
     const { log, highWatermark } = found.value;
     const copy = await log.integrity.readCopy(from, minOffset(upTo, readsToLogEnd ? log.logEndOffset : highWatermark));
     if (!copy.ok) return copy;
-    return success(readRangeRpc.encodeResponse(copy.value));
+    const response = readRangeRpc.encodeResponse(copy.value);
+    if (copy.value.records.length > LARGE_BYTES) freeBuffer(copy.value.records);
+    return success(response);
   }
 
   /** The other replicas whose brokers are not fenced. */

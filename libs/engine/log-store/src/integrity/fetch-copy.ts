@@ -1,4 +1,4 @@
-import { MalformedInput } from '@milena/bytes';
+import { freeBuffer, LARGE_BYTES, MalformedInput } from '@milena/bytes';
 import { maxOffset, type Offset } from '@milena/model';
 import { batchesOf, verifyCrc, type BatchHeader, type BatchView } from '@milena/record-batch';
 import type { LogState } from '../state/log-state';
@@ -31,15 +31,15 @@ export function hasAllRecords({ recordCount, lastOffsetDelta }: BatchHeader): bo
 }
 
 /**
- * Fetches a range piece by piece, each from the first source that has it, and passes the batches to `take`. Every batch
- * has a valid CRC and the leader epoch that this log expects. Offsets below the log start offset are left out. Resolves
+ * Fetches a range piece by piece, each from the first source that has it, and passes the batches to `take`, which must not
+ * keep one above `LARGE_BYTES`. Every batch has a valid CRC and the leader epoch that this log expects. Offsets below the log start offset are left out. Resolves
  * to the number of bytes, or to undefined if no source has some piece.
  */
 export async function fetchCopy(
   log: LogState,
   sources: readonly CopySource[],
   wanted: WantedCopy,
-  take?: (batches: readonly BatchView[]) => void,
+  take?: (batches: readonly BatchView[]) => void | Promise<void>,
 ): Promise<number | undefined> {
   const done = { offset: maxOffset(wanted.from, log.logStartOffset), bytes: 0 };
   const tryFetch = async (source: CopySource): Promise<boolean> => {
@@ -47,9 +47,10 @@ export async function fetchCopy(
     if (copy === undefined || copy.nextOffset <= done.offset || copy.nextOffset > wanted.upTo) return false;
     const batches = validBatches(log, copy, done.bytes === 0 ? wanted.from : done.offset);
     if (batches === undefined || !(await wanted.accepts(batches, copy, done))) return false;
-    take?.(batches);
+    await take?.(batches);
     done.offset = copy.nextOffset;
     done.bytes += copy.records.length;
+    if (batches.length === 1 && copy.records.length > LARGE_BYTES) freeBuffer(copy.records);
     return true;
   };
   while (done.offset < wanted.upTo) {

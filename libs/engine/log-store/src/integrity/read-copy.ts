@@ -1,6 +1,7 @@
 import { minOffset, type Offset } from '@milena/model';
 import type { BatchBoundary } from '../segments/batch-boundary';
 import { awaitSteps } from '../base/read-steps';
+import type { LargeBatch } from '../reads/large-batch';
 import type { SegmentReader } from './segment-reader';
 import { walkSegment } from './walk-segment';
 
@@ -9,6 +10,7 @@ const COPY_BYTES = 512 * 1024;
 
 /** Verified batches that one replica provides for the repair of another. */
 export interface RangeCopy {
+  /** A batch above `LARGE_BYTES` comes alone, in memory of its own that the caller may free. */
   readonly records: Buffer;
   /** `records` has all batches of the replica from the requested offset up to this one. */
   readonly nextOffset: Offset;
@@ -39,12 +41,21 @@ export async function readCopy(reader: SegmentReader, from: Offset, upTo: Offset
     if (nextOffset <= from) continue;
     if (baseOffset >= upTo) break;
     if (nextOffset > upTo) return copy(reached);
+    if (part.large !== undefined && bytes > 0) return copy(reached);
+    if (part.large !== undefined) return { ...copy(nextOffset), records: await readWhole(reader, part.large) };
     batches.push(part.bytes);
     bytes += part.bytes.length;
     reached = nextOffset;
     if (bytes >= COPY_BYTES || reached === upTo) return copy(reached);
   }
   return copy(minOffset(upTo, reader.end));
+}
+
+async function readWhole(reader: SegmentReader, large: LargeBatch): Promise<Buffer> {
+  const records = Buffer.allocUnsafe(large.header.sizeInBytes);
+  let at = 0;
+  for await (const piece of reader.piecesOf(large)) at += piece.copy(records, at);
+  return records;
 }
 
 /** Finds a batch before `from` on which the offset index and the log file agree; undefined if there is none. */

@@ -1,3 +1,4 @@
+import { LARGE_BYTES } from '@milena/bytes';
 import { NO_TIMESTAMP, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import type { BatchHeader, BatchView } from '@milena/record-batch';
@@ -121,10 +122,11 @@ class SegmentWriter {
         await this.#writeCopy(replacement, sources);
         replacedUpTo = replacement.position + replacement.bytes;
       }
-      const end = part.position + ('header' in part ? part.bytes.length : part.bytes);
+      const end = part.position + ('header' in part ? part.header.sizeInBytes : part.bytes);
       if (part.position >= replacedUpTo) {
-        if ('header' in part) this.#add(part.bytes, part.header);
-        else await this.#retain(part);
+        if (!('header' in part)) await this.#retain(part);
+        else if (part.large === undefined) this.#add(part.bytes, part.header);
+        else await this.#addLarge(this.reader.piecesOf(part.large), part.header);
       } else if (end <= replacedUpTo) {
         if (!('header' in part)) replaced.push(part);
       } else if (replacement?.isPartial === true && !('header' in part)) {
@@ -141,7 +143,12 @@ class SegmentWriter {
   }
 
   async #writeCopy({ wanted, copyBytes }: Replacement, sources: readonly CopySource[]): Promise<void> {
-    const take = (batches: readonly BatchView[]): void => batches.forEach((each) => this.#add(each.bytes, each.header));
+    const take = async (batches: readonly BatchView[]): Promise<void> => {
+      for (const { bytes, header } of batches) {
+        if (bytes.length <= LARGE_BYTES) this.#add(bytes, header);
+        else await this.#addLarge(chunksOf(bytes), header);
+      }
+    };
     const { log } = this.reader;
     const paced = sources.map(
       (source): CopySource =>
@@ -160,10 +167,29 @@ class SegmentWriter {
       const bytes = await this.reader.bytes(range.position + done, Math.min(CHUNK_BYTES, range.bytes - done));
       // The disk may still return these bytes later, and they may be the last copy.
       if (bytes === undefined) throw new DiskError('EIO', this.reader.segment.path('log'), 'read');
-      const unindexed = { sizeInBytes: bytes.length, lastOffset: range.from, maxTimestamp: NO_TIMESTAMP };
-      this.target.append(bytes, [{ ...unindexed, recordCount: 0 }], Infinity);
-      await awaitWrites(this.reader.log);
+      await this.#appendUnindexed(bytes, range.from);
     }
+  }
+
+  /** Writes a batch in pieces, because the write buffer would otherwise grow to its size. */
+  async #addLarge(pieces: AsyncIterable<Buffer> | Iterable<Buffer>, batch: BatchHeader): Promise<void> {
+    this.#write();
+    const position = this.target.size;
+    for await (const piece of pieces) {
+      if (this.target.size > position) await this.#appendUnindexed(piece, batch.lastOffset);
+      else
+        this.target.append(piece, [{ ...batch, sizeInBytes: piece.length }], this.reader.log.config.indexIntervalBytes);
+    }
+    this.endOffset = batch.nextOffset;
+  }
+
+  #appendUnindexed(bytes: Buffer, lastOffset: Offset): Promise<void> {
+    this.target.append(
+      bytes,
+      [{ sizeInBytes: bytes.length, lastOffset, maxTimestamp: NO_TIMESTAMP, recordCount: 0 }],
+      Infinity,
+    );
+    return awaitWrites(this.reader.log);
   }
 
   #add(bytes: Buffer, batch: BatchHeader): void {
@@ -190,6 +216,10 @@ class SegmentWriter {
     this.target.deactivate();
     await this.target.sync(true);
   }
+}
+
+function* chunksOf(bytes: Buffer): Generator<Buffer> {
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES) yield bytes.subarray(at, at + CHUNK_BYTES);
 }
 
 /** Saves a corrupt range as `<segment>.log.<position>-<time>.quarantined`, with zeros for what cannot be read. */

@@ -1,3 +1,4 @@
+import { LARGE_BYTES } from '@milena/bytes';
 import type { Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import { BATCH_HEADER_BYTES, stampBatch, tryReadBatchHeader, verifyCrc, type BatchHeader } from '@milena/record-batch';
@@ -5,6 +6,8 @@ import { WRONG_EPOCH } from '../reads/read-verified';
 import type { LogState } from '../state/log-state';
 import type { LogSegment } from '../segments/log-segment';
 import { FILE_DELETED } from '../segments/placeholder';
+import { LargeBatch } from '../reads/large-batch';
+import type { ReadSteps } from '../base/read-steps';
 
 /** Size of one read. It also bounds the work between two turns of the event loop. */
 export const CHUNK_BYTES = 256 * 1024;
@@ -27,7 +30,10 @@ export type Pause = (bytes: number) => Promise<boolean>;
 export interface IntactBatch {
   readonly header: BatchHeader;
   readonly position: number;
+  /** Only the header if the batch is `large`, which a control batch never is. */
   readonly bytes: Buffer;
+  /** Set for a batch that must be read with `piecesOf`. */
+  readonly large?: LargeBatch;
 }
 
 /** Whether a batch has the leader epoch that the leader epoch cache expects at its offset, if both are known. */
@@ -87,19 +93,42 @@ export class SegmentReader {
   }
 
   async #read(position: number, count: number): Promise<boolean> {
-    if ((await this.pause?.(count)) === false) throw new ScanInterrupted('the scan was cancelled');
-    this.check();
     const chunk = Buffer.allocUnsafe(count);
-    const read = await this.segment.file.read(chunk, position).catch((error: unknown) => {
+    if (!(await this.#fill(chunk, position))) return false;
+    this.#chunk = chunk;
+    this.#chunkStart = position;
+    return true;
+  }
+
+  async #fill(target: Buffer, position: number): Promise<boolean> {
+    if ((await this.pause?.(target.length)) === false) throw new ScanInterrupted('the scan was cancelled');
+    this.check();
+    const read = await this.segment.file.read(target, position).catch((error: unknown) => {
       this.check();
       if (error instanceof DiskError && BAD_DATA_CODES.includes(error.code)) return 0;
       throw error;
     });
     this.check();
-    if (read < count) return false;
-    this.#chunk = chunk;
-    this.#chunkStart = position;
-    return true;
+    return read === target.length;
+  }
+
+  /** Returns undefined if the disk cannot read the bytes of a step. */
+  async #run<T>(steps: ReadSteps<T>): Promise<T | undefined> {
+    let step = steps.next();
+    for (; step.done !== true; step = steps.next(step.value.target.length))
+      if (!(await this.#fill(step.value.target, step.value.position))) return undefined;
+    return step.value;
+  }
+
+  /** Reads a large batch again. Each piece is valid until the next one is read. */
+  async *piecesOf(large: LargeBatch): AsyncGenerator<Buffer, void, undefined> {
+    let buffer: Buffer | undefined;
+    for (let { position } = large.start; large.contains(position);) {
+      const piece = await this.#run(large.readPiece(position, (bytes) => (buffer ??= Buffer.allocUnsafe(bytes))));
+      if (piece === undefined) throw new ScanInterrupted('a batch was corrupted during the scan');
+      yield piece.bytes;
+      position += piece.bytes.length;
+    }
   }
 
   /** Returns the batch at `position` if it is valid and has no offset below `from`; otherwise its defect. */
@@ -111,14 +140,19 @@ export class SegmentReader {
     const hasWrongEpoch = !hasExpectedEpoch(this.log, header);
     if (hasWrongEpoch && !(await this.#mayCorrectEpoch(header, position))) return WRONG_EPOCH;
     if (!(await this.#isPlausibleEnd(position + sizeInBytes, sizeInBytes))) return 'invalid batch length';
-    const bytes = await this.bytes(position, sizeInBytes);
-    if (bytes === undefined) return 'read error';
-    if (!verifyCrc(bytes)) return 'CRC mismatch';
-    if (!hasWrongEpoch) return { header, position, bytes };
-    const corrected = { ...header, partitionLeaderEpoch: this.log.epochs.epochAt(baseOffset) };
-    const copy = Buffer.from(bytes);
-    stampBatch(copy, corrected);
-    return { header: corrected, position, bytes: copy };
+    const isLarge = sizeInBytes > LARGE_BYTES && !header.isControl;
+    const read = await this.bytes(position, isLarge ? BATCH_HEADER_BYTES : sizeInBytes);
+    if (read === undefined) return 'read error';
+    const bytes = hasWrongEpoch ? Buffer.from(read) : read;
+    const trueHeader = hasWrongEpoch
+      ? { ...header, partitionLeaderEpoch: this.log.epochs.epochAt(baseOffset) }
+      : header;
+    if (hasWrongEpoch) stampBatch(bytes, trueHeader);
+    if (!isLarge) return verifyCrc(bytes) ? { header: trueHeader, position, bytes } : 'CRC mismatch';
+    const large = new LargeBatch(this.segment.file, { position, offset: baseOffset }, bytes);
+    const isIntact = await this.#run(large.verify((count) => Buffer.allocUnsafe(count)));
+    if (isIntact === undefined) return 'read error';
+    return isIntact ? { header: trueHeader, position, bytes, large } : 'CRC mismatch';
   }
 
   /** If the next batch contradicts the leader epoch cache in the same way, the cache is wrong and the batch is right. */
@@ -136,10 +170,10 @@ export class SegmentReader {
     return bytes === undefined ? 'read error' : (tryReadBatchHeader(bytes) ?? 'invalid batch header');
   }
 
-  /** A corrupt length must not cause a huge allocation, so a very large batch needs a header after it. */
+  /** A corrupt length must not cause a huge read, so a large batch needs a header after it. */
   async #isPlausibleEnd(end: number, sizeInBytes: number): Promise<boolean> {
     if (end >= this.size) return end === this.size;
-    return sizeInBytes <= 64 * CHUNK_BYTES || typeof (await this.#headerAt(end)) !== 'string';
+    return sizeInBytes <= LARGE_BYTES || typeof (await this.#headerAt(end)) !== 'string';
   }
 
   /** Returns the position of the first valid batch after the invalid one at `position`, or the size of the segment. */

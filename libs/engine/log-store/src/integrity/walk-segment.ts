@@ -33,7 +33,7 @@ export async function* walkSegment(
 
   function* accept(batch: IntactBatch): Generator<SegmentPart> {
     yield* closeRange(batch.position, batch.header.baseOffset);
-    intact = { position: batch.position + batch.bytes.length, offset: batch.header.nextOffset };
+    intact = { position: batch.position + batch.header.sizeInBytes, offset: batch.header.nextOffset };
     yield batch;
   }
 
@@ -59,7 +59,7 @@ export async function* walkSegment(
     yield* settleHeld(batch.header.baseOffset);
     if (reason === undefined && batch.header.baseOffset === intact.offset) yield* accept(batch);
     else held = batch;
-    position += batch.bytes.length;
+    position += batch.header.sizeInBytes;
   }
   yield* settleHeld(reader.end);
   yield* closeRange(reader.size, reader.end);
