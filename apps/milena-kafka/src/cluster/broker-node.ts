@@ -31,6 +31,7 @@ export class BrokerNode {
   /** While false, the requests of clients wait. */
   admitsClients = false;
   #port: number;
+  #listener: KafkaListener | undefined;
   #end: (() => Promise<void>) | undefined;
 
   constructor(
@@ -61,7 +62,7 @@ export class BrokerNode {
       disk: incarnation.disk(this.disk, { space: (path) => this.#space(path, start) }),
     };
     const base = await createNodeBase(around, start);
-    const listener = this.#createListener(base.platform, start);
+    const listener = (this.#listener = this.#createListener(base.platform, start));
     this.#end = () => {
       incarnation.end();
       base.place.crash();
@@ -80,8 +81,15 @@ export class BrokerNode {
   /** Kills the broker and resolves when its port is free. */
   async kill(): Promise<void> {
     const end = this.#end;
-    this.#end = this.server = undefined;
+    this.#end = this.#listener = this.server = undefined;
     await end?.();
+  }
+
+  /** Closes the port and all connections. */
+  rejectClients(): void {
+    this.admitsClients = false;
+    this.#listener?.closeConnections(() => true);
+    void this.#listener?.stop(0);
   }
 
   get #serverForClients(): BrokerServer | undefined {

@@ -45,6 +45,7 @@ export class Cluster {
   readonly #controllerIncarnation = new NodeIncarnation();
   #controller: ControllerServer | undefined;
   #claim: DiskLock | undefined;
+  #failure: Error | undefined;
   #lastExclusiveWork: Promise<unknown> = Promise.resolve();
 
   /** Throws if an option for addresses or security is invalid. */
@@ -78,6 +79,7 @@ export class Cluster {
       trueTime,
       activity,
       root,
+      fail: (error) => this.#fail(error),
     };
     this.#controller = await startController(around, { nodeId: CONTROLLER_ID, server, incarnation, disk });
     for (let id = firstBrokerId; id < firstBrokerId + brokers; id += 1) {
@@ -99,8 +101,9 @@ export class Cluster {
     return this.brokers.flatMap(({ server }) => server ?? []);
   }
 
-  /** Any running broker. Throws if there is none. */
+  /** Any running broker. Throws if there is none, or if a node has failed. */
   get anyServer(): BrokerServer {
+    if (this.#failure !== undefined) throw this.#failure;
     const [first] = this.servers;
     if (first === undefined) throw new Error('no broker is running');
     return first;
@@ -160,6 +163,13 @@ export class Cluster {
       if (mistaken !== undefined) return `the metadata does not reflect the start or stop of broker ${mistaken.id}`;
       return images.length < this.brokers.length || outOfSync(image);
     });
+  }
+
+  /** The nodes run until `stop`, because the handle's requests to a killed broker would never end. */
+  #fail(error: Error): void {
+    this.#failure ??= error;
+    this.activity.end(error);
+    for (const broker of this.brokers) broker.rejectClients();
   }
 
   async stop(): Promise<void> {

@@ -48,6 +48,8 @@ export interface ClusterEnvironment {
   readonly activity: Activity;
   /** Parent of the nodes' data directories. */
   readonly root: string;
+  /** Ends the service of the cluster after the fatal error of a node. */
+  readonly fail: (error: Error) => void;
 }
 
 /** The inputs of one incarnation of a node. */
@@ -63,7 +65,7 @@ export interface NodeStart {
  * started).
  */
 export async function createNodeBase(around: ClusterEnvironment, { nodeId, server, incarnation, disk }: NodeStart) {
-  const { options, clusterId, network, trueTime, activity, root } = around;
+  const { options, clusterId, network, trueTime, root } = around;
   const pool = new FilePool(OPEN_FILES_MAX, { canReplaceOpenFiles: process.platform !== 'win32' });
   const platform: Platform = {
     clock: trueTime,
@@ -94,8 +96,8 @@ export async function createNodeBase(around: ClusterEnvironment, { nodeId, serve
   const serviceHost = place.server(CONTROLLER.port);
   const onFatal = (cause: unknown): void => {
     if (incarnation.isOver) return;
-    platform.logger.error('node failed with a fatal error; stopping the cluster', { cause });
-    activity.end(new Error(`node ${nodeId} failed with a fatal error: ${String(cause)}`));
+    platform.logger.error('node failed with a fatal error; the cluster serves no more clients', { cause });
+    around.fail(new Error(`node ${nodeId} failed with a fatal error: ${String(cause)}`));
   };
   const metadataLog = createRaftDriver({
     ...storage,
@@ -108,7 +110,8 @@ export async function createNodeBase(around: ClusterEnvironment, { nodeId, serve
     staticVoters: [],
     bootstrapServers: [CONTROLLER],
     ...metadataLogConfig(server),
-    reserveBytes: 0,
+    // The memory disk never rejects a write.
+    ...(options.dataDir === undefined && { reserveBytes: 0 }),
     voterAccess: undefined,
   });
   const directory = { id: storage.directoryId, isNew: formatted?.written === true };
