@@ -31,7 +31,7 @@ export const SUITES: Suite[] = [
   {
     rules: ['libs/engine/disk-queue/src/{change-queue,set-aside-changes,unwritten-ranges,write-buffer}.ts'],
     specs: [
-      'libs/engine/disk-queue/src/{change-queue,evicted-files,unwritten-ranges,write-behind-disk,write-buffer}.spec.ts',
+      'libs/engine/disk-queue/src/{change-queue,evicted-files,large-write,unwritten-ranges,write-behind-disk,write-buffer}.spec.ts',
     ],
     seeds: [],
   },

@@ -1,20 +1,31 @@
 import { allocateHoldable, freeBuffer, LARGE_BYTES } from '@milena/bytes';
-import { openDiskQueue } from '@milena/disk-queue';
-import { FilePool, silentLogger } from '@milena/platform';
+import { FilePool, HELD_WRITE_BYTES_MAX, silentLogger } from '@milena/platform';
 import { createMemoryDisk, createMemoryDiskWriter, createVirtualTime } from '@milena/platform/testing';
+import { openDiskQueue } from './write-behind-disk';
+import { holdForWriting } from './write-buffer';
 
 const SIZE = LARGE_BYTES + 1000;
 const PATH = '/data/log';
 
 describe('a large write', () => {
+  it('is held in pieces that a thread can take, if its memory is holdable', () => {
+    const piecesOf = (source: Buffer) => holdForWriting(source)?.map(({ bytes }) => bytes.length);
+    const count = LARGE_BYTES / HELD_WRITE_BYTES_MAX + 1;
+    expect({
+      large: piecesOf(allocateHoldable(count * HELD_WRITE_BYTES_MAX)),
+      atTheLimit: piecesOf(allocateHoldable(LARGE_BYTES)),
+      notHoldable: piecesOf(Buffer.alloc(SIZE)),
+    }).toEqual({ large: Array(count).fill(HELD_WRITE_BYTES_MAX), atTheLimit: undefined, notHoldable: undefined });
+  });
+
   it('is queued without a copy, is read from memory while the disk stalls, and is freed once it is written', async () => {
     const time = createVirtualTime();
     const { clock, timers } = time;
     const target = createMemoryDisk({ clock });
     target.makeDirectory('/data');
     const writer = createMemoryDiskWriter({ disk: target, pool: new FilePool(2), timers });
-    const allocate = jest.fn((bytes: number) => Buffer.alloc(bytes));
-    writer.allocate = allocate;
+    let chunks = 0;
+    writer.allocate = (bytes) => ((chunks += 1), Buffer.alloc(bytes));
     const ports = { disk: target, diskWriter: () => writer, clock, timers, logger: silentLogger };
     const { disk, queue } = openDiskQueue(ports, { root: '/data', pageCache: undefined, bufferBytes: 1024 });
     queue.start();
@@ -37,7 +48,7 @@ describe('a large write', () => {
     target.open(PATH).pread(read.fill(0), 4);
     expect({
       isWritten: read.equals(expected),
-      chunks: allocate.mock.calls.length,
+      chunks,
       sourceBytes: source.length,
     }).toEqual({
       isWritten: true,
