@@ -114,7 +114,7 @@ export const TIERED_STORAGE_BUGS: PatchedBug[] = [
     'a copy of the cluster uses the store as its own',
     { file: 'compare-heartbeats.ts', find: 'stored.some(isRival)', replace: 'false' },
     { file: 'compare-heartbeats.ts', find: 'stored.includes(previousHeartbeat)', replace: 'true' },
-    { file: 'store-history.ts', find: 'lists && !isLater(this.#laterUpload)', replace: 'false' },
+    { file: 'store-history.ts', find: 'lists && this.#laterUpload === undefined', replace: 'false' },
   ),
   mistake('a copy does not wait for the next heartbeat of its original', {
     file: 'store-history.ts',

@@ -49,6 +49,29 @@ it('marks each uncommitted segment at startup, because the original of this clus
   expect(names.sort()).toEqual([marked, unmarked].sort());
 });
 
+it('stays diverged after the deletion of the topic whose uploads it lacks', async () => {
+  const time = createVirtualTime();
+  const random = createSeededRandom(1);
+  const service = createMemoryObjectService(time.timers);
+  const name = newObjectName({ version: COMMITTED.version + 2, leaderEpoch: 1, ownerTag: OWNER_TAG }, random);
+  service.objects.set(`${URL}/${objectKey(PARTITION, name, 'index')}`, Buffer.of(1));
+  let current = image;
+
+  const platform = { clock: time.clock, timers: time.timers, random, logger: silentLogger };
+  const shared = { platform, store: service.open(URL), intervalMs: 1000, signal: new AbortController().signal };
+  const history = new StoreHistory({
+    ...shared,
+    nodeId: 1,
+    incarnationId: TOPIC.id,
+    image: () => current,
+    watch: new HeartbeatWatch(shared),
+    controller: { updateStorage: async () => failure('NOT_CONTROLLER', 'No controller is active.') },
+  });
+  expect(await time.resolve(history.verify())).toMatchObject({ ownership: 'diverged' });
+  current = { ...image, remoteLog: () => undefined, remoteLogs: () => [] } as unknown as MetadataImage;
+  expect(await time.resolve(history.verify())).toMatchObject({ ownership: 'diverged' });
+});
+
 it('takes the store over if the controller has lost the heartbeat that this broker still has', async () => {
   const time = createVirtualTime();
   const service = createMemoryObjectService(time.timers);

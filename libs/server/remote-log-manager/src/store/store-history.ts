@@ -247,11 +247,13 @@ export class StoreHistory {
   ): Promise<Verdict | undefined> {
     const { store, signal, image } = this.options;
     // An object of the next version may be an ordinary failed attempt. One after it was written on top of an unknown commit.
-    const isLater = (key: ParsedKey | undefined): key is ParsedKey =>
+    const isLater = (key: ParsedKey | undefined, versionIfDeleted = Infinity): key is ParsedKey =>
       key !== undefined &&
       (ofAnyOwner || key.ownerTag === ownerTag) &&
-      key.version > (image().remoteLog(key.topicId, key.partition)?.version ?? Infinity) + 1;
-    const partitions = lists && !isLater(this.#laterUpload) ? [...image().remoteLogs()] : [];
+      key.version > (image().remoteLog(key.topicId, key.partition)?.version ?? versionIfDeleted) + 1;
+    // The deletion of its topic does not explain an upload, and the owner of the store would delete that too.
+    if (!isLater(this.#laterUpload, -Infinity)) this.#laterUpload = undefined;
+    const partitions = lists && this.#laterUpload === undefined ? [...image().remoteLogs()] : [];
     const uncommitted: string[] = [];
     const listed = await forEachConcurrently(partitions, CONCURRENT_LISTINGS, async (log) => {
       const prefix = partitionPrefix(log);
@@ -259,11 +261,11 @@ export class StoreHistory {
       if (!page.ok) return failure('KAFKA_STORAGE_ERROR', page.error.message);
       const keys = page.value.objects.map(({ key }) => key);
       uncommitted.push(...keys);
-      this.#laterUpload = keys.map((key) => parseObjectKey(key)).findLast(isLater) ?? this.#laterUpload;
+      this.#laterUpload = keys.map((key) => parseObjectKey(key)).findLast((key) => isLater(key)) ?? this.#laterUpload;
       return success(undefined);
     });
     const later = this.#laterUpload;
-    if (!isLater(later))
+    if (!isLater(later, -Infinity))
       return listed.ok ? this.#markUnexplained(uncommitted, ownerTag) : unverified(listed.error.message);
     return this.#lacksUpload(later);
   }
